@@ -67,8 +67,7 @@ public sealed class ShortListTests : IDisposable
     public void Join_shows_every_value_and_allows_only_what_the_steward_confirms(string label, string? typed, string allowed)
     {
         Write(isPredictive: true);
-        string text = $"node.seeds = [\"https://localhost:7443\"]\ndata {{ source = csv, csv.file = \"../a.csv\" }}\n{label}"
-            + KitCommands.OwnValuesSetting;
+        string text = $"node.seeds = [\"https://localhost:7443\"]\ndata {{ source = csv, csv.file = \"../a.csv\" }}\n{label}";
         ConfigSection stated = ConfigurationLoader.Parse(text, "--set", []);
         Directory.CreateDirectory(_directory["kit"]);
         File.WriteAllText(_directory["kit/node.conf"], text);

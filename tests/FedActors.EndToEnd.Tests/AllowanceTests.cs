@@ -31,7 +31,7 @@ public sealed class AllowanceTests : IDisposable
     [InlineData("logistic")]
     public void Of_short_lists_only_shared_values_leave_until_a_steward_allows_the_column(string model)
     {
-        Begin(codes: 8, staff: 6, "node.policy.own-values = withhold");
+        Begin(codes: 8, staff: 6);
 
         Assert.Contains(WriteCode(3), Train("before", model));
         Assert.All(Sites, site => Assert.DoesNotMatch("login[a-z]{2}x", ReadLog(site)));
@@ -97,14 +97,14 @@ public sealed class AllowanceTests : IDisposable
 
     private string ReadLog(int site) => File.ReadAllText(Path.Combine(KitOf(site), "state", "site-log.jsonl"));
 
-    private void Begin(int codes, int staff = 26, string policy = "")
+    private void Begin(int codes, int staff = 26)
     {
         foreach (int site in Sites)
         {
             Export(site, codes, staff: staff);
             _cluster.Node(site).Until("cluster");
             File.AppendAllText(Path.Combine(KitOf(site), "node.conf"),
-                $"\ndata {{ source = csv, centres = 1, csv.file = \"{_cluster.TableOf(site)}\" }}\n{policy}\n");
+                $"\ndata {{ source = csv, centres = 1, csv.file = \"{_cluster.TableOf(site)}\" }}\n");
         }
     }
 

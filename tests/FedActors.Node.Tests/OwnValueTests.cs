@@ -13,8 +13,6 @@ namespace FedActors.Node.Tests;
 /// <summary>Sites find the values that they share through a seed node that may lie.</summary>
 public sealed class OwnValueTests : IDisposable
 {
-    private const string Withholds = "node.policy.own-values = withhold";
-
     private readonly TemporaryDirectory _directory = new();
     private readonly TestFederation _federation = new();
     private readonly SiteLog _log = new(Stream.Null);
@@ -53,7 +51,7 @@ public sealed class OwnValueTests : IDisposable
     [Fact]
     public void A_site_that_discloses_its_values_proves_them_to_one_that_withholds()
     {
-        Site[] sites = [Open("a", ["heart", "lung"]), Open("b", ["Heart", "skin"], settings: "")];
+        Site[] sites = [Open("a", ["heart", "lung"]), Open("b", ["Heart", "skin"], "node.policy.own-values = disclose")];
 
         Settle(sites);
 
@@ -122,7 +120,7 @@ public sealed class OwnValueTests : IDisposable
     [InlineData("482913 771204 193557", "data.csv.numeric = [x]")]
     public void Answers_bands_periods_prices_and_declared_columns_need_no_comparison(string values, string setting)
     {
-        Site site = Open("a", values.Split(' '), $"{Withholds}\n{setting}");
+        Site site = Open("a", values.Split(' '), setting);
 
         Assert.Null(site.Table.Offer);
         Assert.True(site.Column is { HasOther: false, PassedOver: null, Words: not [] });
@@ -155,7 +153,7 @@ public sealed class OwnValueTests : IDisposable
     [InlineData("data.csv.categorical = [x]", 2)]
     public void The_catalogue_lists_no_value_that_still_awaits_a_comparison(string setting, int count)
     {
-        Open("a", ["asmith", "bjones"], $"{Withholds}\n{setting}");
+        Open("a", ["asmith", "bjones"], setting);
         NodeOptions node = NodeProgram.Read(_directory["a.conf"], []);
 
         PublishedDataSet entry = CataloguePublication.Of("default", node, new PublishedValues(node.State), ["x"]);
@@ -191,7 +189,7 @@ public sealed class OwnValueTests : IDisposable
     }
 
     /// <param name="rare">A value that has only four rows.</param>
-    private Site Open(string name, string[] values, string settings = Withholds, string? rare = null)
+    private Site Open(string name, string[] values, string settings = "", string? rare = null)
     {
         var random = new Random(1);
         string[] classes = ["ill", "well", $"class-{name}"];

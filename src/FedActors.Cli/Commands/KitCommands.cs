@@ -8,11 +8,6 @@ namespace FedActors.Cli.Commands;
 /// </summary>
 internal static class KitCommands
 {
-    /// <summary>The lines for a kit whose table nobody has compared with the other sites'.</summary>
-    public const string OwnValuesSetting =
-        "\n# A category's value that no other site has stays here, until `fedactors site allow` allows its column.\n"
-        + "node.policy.own-values = withhold\n";
-
     // A signing request is a few hundred bytes long. The limit avoids reading a huge file that was named by mistake.
     private const long RequestBytesMax = 1 << 20;
 
@@ -168,11 +163,6 @@ internal static class KitCommands
         IssuedKit kit = ProvisionCommand.Open(parsed).Issue(order);
         Write(() => KitDirectory.Create(to, kit, settings), to, kit);
         string file = KitDirectory.ConfigurationFile(kit.Entry.Role);
-        if (order.Role == PeerRole.Node)
-        {
-            ResultFiles.Append(Path.Combine(to, file), OwnValuesSetting);
-        }
-
         string[] needs = [.. new[] { kit.Key is null ? $"the kit contains {SiteKit.KeyFile}" : null, settings.RunFile is null ?
             $"you have filled in {file}" : null }.OfType<string>()];
         Print(parsed, to, kit,

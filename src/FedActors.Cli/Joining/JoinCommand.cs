@@ -98,16 +98,15 @@ internal static class JoinCommand
 
     private static void Join(Invitation invitation, string kit, string file, string settings, string[] approved, bool? consents)
     {
-        string usual = invitation.Role == PeerRole.Node ? KitCommands.OwnValuesSetting : "";
         NodeOptions? node =
-            invitation.Role == PeerRole.Node ? TabularSettings.Reader.ReadNode(Parse(invitation, usual + settings)) : null;
+            invitation.Role == PeerRole.Node ? TabularSettings.Reader.ReadNode(Parse(invitation, settings)) : null;
         JoinedTable table = node is null ? JoinedTable.None : JoinedTable.Inspect(node, Parse(invitation, settings), kit);
         SeedProxy? proxy = SeedProxy.Of(node?.Proxy ?? SeedProxy.Environment, Environment.GetEnvironmentVariable);
         Newcomer newcomer = Newcomer.BeginAsync(invitation, kit, proxy, TimeProvider.System, default, Terminal.Errors.WarnOnce)
             .GetAwaiter().GetResult();
         Polling.Until(() => newcomer.AskAsync(default), invitation.Expires,
             () => $"the operator, whose `fedactors invite {invitation.Name}` must be running");
-        AppendSettings(file, usual + settings + table.Settings,
+        AppendSettings(file, settings + table.Settings,
             (Path.Combine(kit, SavedFile), settings), (Path.Combine(kit, OriginFile), invitation.Id));
         PeerIdentity self = SiteKit.Load(kit).Identity;
         Console.Out.WriteLine($"Joined '{self.Federation}' as {self}. The kit is in {kit}; keep {SiteKit.KeyFile} secret.");

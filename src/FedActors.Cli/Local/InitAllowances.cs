@@ -3,6 +3,11 @@ namespace FedActors.Cli.Local;
 /// <summary>What <c>init</c> asks and shows about the values that only one file has.</summary>
 internal static class InitAllowances
 {
+    /// <summary>The lines for a kit whose table <c>init</c> has read.</summary>
+    public const string ComparedSetting =
+        "\n# init has compared this table with the others, and has shown the categories that only it has.\n"
+        + "node.policy.own-values = disclose\n";
+
     /// <summary>Asks about each withheld list that predicts the label, and returns the settings that allow the chosen.</summary>
     /// <param name="question">Without a terminal, it allows nothing.</param>
     /// <exception cref="MalformedInputException">Nobody can be asked, and a short list predicts the label.</exception>

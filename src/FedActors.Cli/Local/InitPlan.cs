@@ -137,7 +137,7 @@ internal sealed class InitPlan
         (!UsesSiteData ? "" : $"\n# This site's {(HasImages ? "image folder" : "table")}. "
             + "`fedactors data show FILE` shows how it is read.\n"
             + DataText(site, site.File is { } file ? HoconText.PathFrom(kit, file) : DefaultTable, NodesIncludeRun)
-            + (site.File is null ? KitCommands.OwnValuesSetting : ""))
+            + (site.File is null || HasImages ? "" : InitAllowances.ComparedSetting))
         + (!AwaitsCode ? "" : "\n# This site has no table. A run's code loads the files that trainer.sandbox.files lists.\n"
             + "data.source = none\n")
         + "\n# By default this site takes part in every run, and discloses no statistic that is based on fewer than five "

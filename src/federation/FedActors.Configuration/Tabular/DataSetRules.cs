@@ -94,7 +94,7 @@ internal enum ApprovalMode { Automatic, Manual }
 
 internal enum ThresholdScope { Site, AllSites }
 
-internal enum OwnValueRule { Disclose, Withhold }
+internal enum OwnValueRule { Withhold, Disclose }
 
 /// <summary>A site's lifetime budget for example-level privacy, across all tasks.</summary>
 /// <param name="Delta">The delta at which epsilon is computed, in (0, 1). It is set by the site, not by the task.</param>

@@ -46,8 +46,8 @@ internal static class DataSetSettings
             + "lets small test counts into an unmasked run's pooled score. See docs/reference/data-protection.md.")
         .Set("own-values", OneOf<OwnValueRule>(), o => o.OwnValues,
             "What becomes of a category's value that no other site has, such as a nurse's login. \"withhold\": it counts as "
-            + "\"other\" until the column is allowed. join, provision issue and init write this into every kit whose table init "
-            + "has not read. \"disclose\": the values of short lists leave. See docs/reference/tables.md#values-of-one-site.")
+            + "\"other\" until the column is allowed. \"disclose\": the values of short lists leave. init writes that for "
+            + "the tables whose values it has compared and shown. See docs/reference/tables.md#values-of-one-site.")
         .Set("approval", OneOf<ApprovalMode>(), o => o.Approval,
             "How runs are approved. \"manual\": each run waits until someone at this site approves it with fedactors site "
             + "approve. \"automatic\": runs are accepted if they satisfy the other rules.")
