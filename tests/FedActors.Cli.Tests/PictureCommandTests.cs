@@ -26,6 +26,27 @@ public sealed class PictureCommandTests : IDisposable
     public void Dispose() => _directory.Dispose();
 
     [Fact]
+    public void A_class_of_one_image_is_left_out_and_a_run_that_needs_it_is_refused()
+    {
+        Directory.CreateDirectory(_directory["flowers/orchid"]);
+        File.Copy(_directory["flowers/poppy/0.png"], _directory["flowers/orchid/0.png"]);
+        File.WriteAllText(_directory["run.conf"], """
+            run { rounds = 1, cohort = 2 }, model.kind = softmax
+            data { source = pictures, centres = 2, pictures.directory = flowers }
+            """);
+
+        CliOutcome trained = CliProcess.Run(_directory.Path, "run", "run.conf", "--out", "out");
+        Directory.Delete(_directory["flowers/poppy"], recursive: true);
+        CliOutcome refused = CliProcess.Run(_directory.Path, "run", "run.conf", "--out", "again");
+
+        Assert.True(trained.Code == 0, trained.Errors);
+        Assert.Contains("has fewer than 5 people", trained.Output + trained.Errors);
+        Assert.DoesNotContain("orchid", File.ReadAllText(_directory["out/model.safetensors"]));
+        Assert.NotEqual(0, refused.Code);
+        Assert.Contains("the class \"orchid\" of \"class\" has fewer than 5 people", refused.Errors);
+    }
+
+    [Fact]
     public void A_run_on_a_folder_gives_a_model_that_names_the_class_of_each_picture()
     {
         File.WriteAllText(_directory["run.conf"], """

@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Text.Json;
 using Contracts;
+using FedActors.Computations.Agreement;
 using FedActors.Configuration;
 using FedActors.Configuration.Declarations;
 using FedActors.Configuration.Options;
@@ -64,6 +65,7 @@ internal sealed class SettingTrials : IDisposable
         ["model.trees.edges"] = ["{ a = [0, 1] }"], ["model.trees.levels"] = ["{ z = [up, down] }"],
         ["person-privacy.bounds"] = ["{ a = [0, 1] }"], ["person-privacy.levels"] = ["{ z = [up, down] }"],
         ["data.csv.file"] = ["other.csv"], ["data.where"] = ["\"a > 0\""], ["data.declared.picture"] = ["[1, 4, 4]"],
+        ["data.cell-min"] = ["90"],
         ["data.time-column"] = ["a"], ["data.time-format"] = ["\"%y\", data.time-column = a"],
         ["training.parameters"] = ["[\"*.bias\"]"], ["training.class-weights"] = ["[1, 2, 3, 4]"], ["strategy.name"] = ["fedadam"],
         ["data.regression"] = ["true"], ["data.csv.header"] = ["false"], ["compression.error-feedback"] = ["true"], ["privacy.accountant"] = ["pld", "rdp"],
@@ -248,8 +250,11 @@ internal sealed class SettingTrials : IDisposable
         float[] model = [.. Enumerable.Range(0, first.Dimension).Select(i => MathF.Sin(i) / 4)];
         FederationOptions rounds = FederationSettings.Defaults with { Run = run.Run, Strategy = run.Strategy with { Settings = [run.Strategy.Terms] } };
         return $"{Options(rounds)} {run.Run.RunId} {run.Run.Seed} {run.Run.Population} {run.Run.HeartbeatInterval} {run.TrainerKind} {run.Model.Design} {ModelFile.Digest(first)} "
-            + $"{task.Evaluator?.Evaluate(model)} {(run.Data.Source == DataSource.Declared ? $"{JsonSerializer.Serialize(run.Data.RequestForSites)} {run.Data.Schema?.Label.Name}" : "")}";
+            + $"{task.Evaluator?.Evaluate(model)} {(run.Data.Source == DataSource.Declared ? $"{JsonSerializer.Serialize(run.Data.RequestForSites)} {run.Data.Schema?.Label.Name} {FindFlaw(run)}" : "")}";
     }
+
+    /// <summary>Returns the seed node's refusal if no site describes its table, so that the declared shape applies.</summary>
+    private static string? FindFlaw(FederationOptions run) => Record.Exception(() => ModelFit.Require(run, schema: null))?.Message;
 
     /// <param name="Options">The options that the host retains.</param>
     /// <param name="Outcome">The host's behaviour, or null if it is not observed.</param>

@@ -14,6 +14,9 @@ internal record SiteExamples(
     /// <summary>Names the files that are skipped because they are damaged.</summary>
     public IReadOnlyList<string> FileWarnings { get; init; } = [];
 
+    /// <summary>The findings on the classes that a source with all sites' examples has left out.</summary>
+    public IReadOnlyList<Finding> ScarceClasses { get; init; } = [];
+
     /// <summary>The notes and the warnings. The examples of several sites have each warning only once.</summary>
     public virtual IReadOnlyList<string> Lines => [.. Notes, .. FileWarnings.Select(warning => $"warning: {warning}")];
 
@@ -48,7 +51,7 @@ internal record SiteExamples(
         new(sets.Train, sets.PooledTest, sets.Test, ClassNames: null) { TestsAtSites = true };
 
     /// <summary>Returns the findings on the data, for the run's summary.</summary>
-    public virtual Finding[] CheckData(FederationOptions run) => [];
+    public virtual Finding[] CheckData(FederationOptions run) => [.. ScarceClasses];
 
     /// <summary>Returns the notes on what the choice of test examples relies on.</summary>
     public virtual string[] DescribeSplit(FederationOptions run) => [];

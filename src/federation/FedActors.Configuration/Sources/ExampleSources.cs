@@ -1,6 +1,6 @@
 namespace FedActors.Configuration.Sources;
 
-/// <summary>Finds a run's source among the general ones and those that are installed in its process.</summary>
+/// <summary>Finds a run's source among those that are installed in its process, or else among the general ones.</summary>
 internal static class ExampleSources
 {
     private static readonly IExampleSource[] General =
@@ -10,10 +10,11 @@ internal static class ExampleSources
     public static IExampleSource Find(FederationOptions run)
     {
         IExampleSource[] known = [.. General, .. run.Sources];
-        return Array.Find(known, source => source.Kinds.Contains(run.Data.Source)) ?? throw new MalformedInputException(
+        IEnumerable<string> kinds = known.SelectMany(source => source.Kinds, (_, kind) => SettingType.Kebab(kind)).Distinct();
+        return Array.FindLast(known, source => source.Kinds.Contains(run.Data.Source)) ?? throw new MalformedInputException(
             $"data.source = {SettingType.Kebab(run.Data.Source)}",
             "this program does not have that source of examples. Choose one of these: "
-            + $"{string.Join(", ", known.SelectMany(source => source.Kinds).Select(kind => SettingType.Kebab(kind)))}.");
+            + $"{string.Join(", ", kinds)}.");
     }
 
     /// <summary>Returns the examples of a run that must have some.</summary>

@@ -23,18 +23,8 @@ internal sealed class PooledTable(Schema schema, TableRows rows, FitThreshold fi
 
     /// <summary>Returns the classes that some people have, but too few.</summary>
     /// <exception cref="MalformedInputException">Fewer than two classes remain without them.</exception>
-    public string[] CheckClasses(string source)
-    {
-        long[] people = _encoded.CountClasses();
-        string[] ofFew = [.. schema.Label.Classes.Where((_, at) => people[at] > 0 && fit.IsScarce(people[at]))];
-        int frequent = people.Count(each => !fit.IsScarce(each));
-        if (ofFew is [var first, ..] && RareClasses.ValidateOutcome(schema.Label.Name, first, frequent, fit) is { } refusal)
-        {
-            throw new MalformedInputException(source, $"{refusal} If the rows are not about people, set data.cell-min = 1.");
-        }
-
-        return ofFew;
-    }
+    public string[] CheckClasses(string source) =>
+        PooledClasses.Check(source, schema.Label, _encoded.CountClasses(), fit);
 
     /// <summary>Returns the schema without the scarce words that come from rows; null if it has none.</summary>
     /// <param name="classesOfFew">The result of <see cref="CheckClasses"/>.</param>

@@ -17,6 +17,9 @@ internal static class RequestSettings
 
     private static readonly SettingScope Tables = (OwnTable | SentToSites).Strictly;
 
+    private static readonly SettingScope AuthorsData =
+        Source(DataSource.Csv, DataSource.Sql, DataSource.Pictures) & SettingScope.Of(SettingPlace.Run | SettingPlace.Simulate);
+
     private static readonly SettingScope Split = Source(DataSource.Csv, DataSource.Sql, DataSource.Pictures, DataSource.Text);
 
     private static readonly SettingType<IReadOnlyDictionary<string, string>?> Definitions = new(
@@ -25,9 +28,10 @@ internal static class RequestSettings
 
     public static SettingSection<DataOptions> Section { get; } = new SettingSection<DataOptions>()
         .Set("cell-min", Whole(1, 1_000_000), o => o.CellMin,
-            "For a run file that names its tables: the fewest people of all sites on whom a class, level or leaf of the model "
-            + "may rest. Set it to 1 if the rows are not about people. Sites with kits have node.policy.cell-min instead.")
-            .OmittedIfUsual().In((OwnTable & SettingScope.Of(SettingPlace.Run | SettingPlace.Simulate)).Strictly).Protects()
+            "For a run file that names its tables or images: the fewest people of all sites on whom a class, level or leaf of "
+            + "the model may rest. Set it to 1 if the data are not about people. Sites with kits have node.policy.cell-min "
+            + "instead.")
+            .OmittedIfUsual().In(AuthorsData.Strictly).Protects()
         .Set("set", TextOrNull, o => o.Request.Set, (o, v) => o with { Request = o.Request with { Set = v } },
             "The name of the data set that the run requests from each site; null selects each site's default data set.")
             .In(SentToSites.Strictly).Protects()

@@ -15,9 +15,6 @@ internal sealed record TableExamples(
     /// <summary>See <see cref="ClippingCheck"/>. They are known only where the table is.</summary>
     public IReadOnlyList<string> ClippedColumns { get; init; } = [];
 
-    /// <summary>The findings on the classes that a table of all sites' rows has left out.</summary>
-    public IReadOnlyList<Finding> ScarceClasses { get; init; } = [];
-
     /// <summary>What was found while the sites agreed on their columns; null if they have not described them.</summary>
     public IReadOnlyList<Finding>? AgreedFindings { get; init; }
 

@@ -6,7 +6,7 @@ namespace FedActors.Configuration.Tabular;
 internal sealed class TableSource : IExampleSource
 {
     /// <summary>The sources that the module registers.</summary>
-    public static IReadOnlyList<IExampleSource> All { get; } = [new TableSource()];
+    public static IReadOnlyList<IExampleSource> All { get; } = [new TableSource(), new CountedImageSource()];
 
     public IReadOnlyList<DataSource> Kinds { get; } = [DataSource.Csv, DataSource.Sql];
 
