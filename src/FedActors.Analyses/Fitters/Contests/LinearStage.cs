@@ -161,7 +161,10 @@ internal sealed class LinearStage(ContestProblem problem) : IContestStage<Fittin
         {
             (double? loss, double? before) = (Validate(state, path), path.Best?.Loss);
             path = KeepIfBest(path, loss);
-            if (loss > (1 - GainMin) * before || path.Strength / StrengthStep < (loss is null ? StrengthUsual : StrengthMin))
+
+            // While the penalty outweighs the rows, the model is nearly constant, and its loss says nothing about weaker ones.
+            bool hasStalled = loss > (1 - GainMin) * before && path.Strength <= state.Setup.Labels.Rows;
+            if (hasStalled || path.Strength / StrengthStep < (loss is null ? StrengthUsual : StrengthMin))
             {
                 return path with { HasEnded = true };
             }
