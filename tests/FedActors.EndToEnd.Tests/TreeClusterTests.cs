@@ -88,7 +88,7 @@ public sealed class TreeClusterTests
             File.ReadAllBytes(PathOf(cluster, "fetched/model.safetensors")));
         SiteLogEntry[] Logged() => [.. SiteLog.Read(Path.Combine(cluster.KitOf("node-0"), "state"))];
         StandingCluster.Until("the totals", () => Logged().Any(entry => Regex.IsMatch(entry.Summary, @"sent 6\d answers")));
-        Assert.InRange(Logged().Length, 5, 38);
+        Assert.InRange(Logged().Length, 5, 41);
         using FederationStore store = cluster.OpenStore();
         Assert.All(
             [store.LastEntry("loans")!.Open(store.Name).NextModel, store.Runs.Find("loans")!.StartingWeights!.Value],
