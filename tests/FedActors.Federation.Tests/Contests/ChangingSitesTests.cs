@@ -109,7 +109,7 @@ public sealed class ChangingSitesTests
 
     [Fact]
     public void A_join_followed_by_a_death_keeps_both_classes() =>
-        RequireAllClasses(Run(Unlike with { Founders = 4 },
+        RequireAllClasses(Run(Unlike with { Founders = 4, Settings = $"{Linear}, data.test-share = 0" },
             (round, _) => round switch { < 30 => "11110", 30 => "11111", _ => "11101" }));
 
     [Fact]

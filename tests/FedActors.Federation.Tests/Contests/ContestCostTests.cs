@@ -106,7 +106,7 @@ public sealed class ContestCostTests
                 .Select(column => $"{(column < 200 ? kind : 0) + random.NextDouble():F2},")) + $"k{kind}";
             return ContestTrial.Table(
                 string.Concat(Enumerable.Range(0, columns).Select(column => $"m{column},")) + "y",
-                Enumerable.Range(0, rows).Select(row => DrawRow(row % classes)));
+                Enumerable.Range(0, rows).Select(row => DrawRow((row + seed) % classes)));
         }
 
         ContestTrial.Trained trained = new ContestTrial("data.test-share = 0.3", AtSites(Draw)).Run();

@@ -60,10 +60,12 @@ public sealed class ContestTests
         var random = new Random(1);
         string Shuffle(string table) => ContestTrial.Table("a,b,noise,y", table.Split('\n').Skip(1).OrderBy(_ => random.Next()));
 
-        ContestTrial.Trained disturbed =
-            (OfQuadrants with { Tables = [.. OfQuadrants.Tables.Select(Shuffle)], RestartEvery = 37 }).Run();
+        // Test rows are drawn by their position, so both runs train on all rows.
+        ContestTrial whole = OfQuadrants with { Settings = "data.test-share = 0" };
 
-        Assert.Equal(Usual.Value.Model.ToBytes(), disturbed.Model.ToBytes());
+        ContestTrial.Trained disturbed = (whole with { Tables = [.. whole.Tables.Select(Shuffle)], RestartEvery = 37 }).Run();
+
+        Assert.Equal(whole.Run().Model.ToBytes(), disturbed.Model.ToBytes());
     }
 
     [Fact]
