@@ -79,7 +79,7 @@ internal static class InitTables
         RequireKindOfLabel(request, rows.Table, data);
         RequireFeature(run, rows.Table);
         SiteTable description = SiteTable.Of(rows, node.Rules.CellMin)
-            with { Lacks = UnknownColumns.ListLacking(request, rows.Table.Options.Unused) };
+            with { Lacks = UnknownColumns.ListLacking(request, rows.Table.Options) };
         return InitTable.Inspect(rows, rows.Table.Lines.Length, description, node.Rules.CellMin)
             with { Findings = InitFindings.Collect(data, rows) };
     }
@@ -107,7 +107,7 @@ internal static class InitTables
         SiteSpacing? spacing = ForecastCheck.Require(run, rows, table);
         string[] texts = [.. table.Skipped.Where(each => each.Reason == PlannedColumns.NoPermission).Select(each => each.Name)];
         SiteTable description = StudyDescription.Of(table, rules.CellMin)
-            with { Lacks = UnknownColumns.ListLacking(request, table.Options.Unused) };
+            with { Lacks = UnknownColumns.ListLacking(request, table.Options) };
         return InitTable.Inspect(rows, table.AllRows, description, rules.CellMin)
             with { Findings = InitFindings.Collect(data, rows) with { UnreadTexts = texts }, Spacing = spacing };
     }

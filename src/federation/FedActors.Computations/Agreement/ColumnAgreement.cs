@@ -17,7 +17,7 @@ internal sealed record ColumnAgreement(SchemaDraft Draft, SiteChecks Checks, str
         UnknownColumns.Require(run, tables, [.. draft.Schema.Columns.Select(column => column.Name)]);
         draft = draft with
         {
-            Schema = new ScarceWords(tables).MarkUnnamed(draft.Schema),
+            Schema = UnnamedWords.Mark(draft.Schema, tables),
             Notes = [.. draft.Notes, .. KindAgreement.WarnOfUndeclared(run, tables)],
         };
         bool sharesHoldOut = run.Data is { Split: SplitKind.Shared, TimeColumn: null };

@@ -11,6 +11,10 @@ internal static class UnknownColumns
     public static string[]? ListLacking(DataRequest request, IReadOnlyList<string> known) =>
         request.Ignored.Where(name => !DataRequest.Names(known, name)).ToArray() is [_, ..] names ? names : null;
 
+    /// <summary>Returns the <see cref="SiteTable.Lacks"/> of a table. Ignoring the site's person column is no mistake.</summary>
+    public static string[]? ListLacking(DataRequest request, TableOptions table) =>
+        ListLacking(request, [.. table.Unused, .. table.Owners()]);
+
     /// <summary>Returns the ignored names, except those that the table of columns has taken from the sites' files.</summary>
     public static IEnumerable<string> ListTyped(DataRequest request) => request.Ignored.Where(name =>
         request.Table?.Find(name) is not ({ Guess: not null } or { Given: not null } or { Role: ColumnUse.Person }));

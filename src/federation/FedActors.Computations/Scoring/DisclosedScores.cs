@@ -153,6 +153,11 @@ internal sealed class DisclosedScores
             return null;
         }
 
+        if (run.Data.RequestForSites.TestShare == 0)
+        {
+            return ModelSummaries.NoTestRows;
+        }
+
         if (run.Run is not { Privacy: null, Local.ExamplePrivacy: null })
         {
             return ModelSummary.None("the privacy budget does not pay for one. Each site's own score is in its node's log");

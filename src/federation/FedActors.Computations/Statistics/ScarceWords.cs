@@ -6,31 +6,9 @@ namespace FedActors.Computations.Statistics;
 /// <param name="tables">The descriptions of the sites whose people count.</param>
 internal sealed class ScarceWords(IReadOnlyList<SiteTable> tables)
 {
-    private readonly FitThreshold _fit = new(tables.Max(table => table.CellMin) ?? DataSetRules.CellMinDefault);
+    private readonly FitThreshold _fit = UnnamedWords.FindThreshold(tables);
 
     private bool HasRareClass => tables.Any(table => table.HasRareClass);
-
-    /// <summary>Until the people are counted, a word is scarce unless a site has named it.</summary>
-    public Schema MarkUnnamed(Schema schema)
-    {
-        IEnumerable<ScarceValue> ListUnnamed(
-            string? column, IReadOnlyList<string> words, IEnumerable<IReadOnlyList<string>?> bySite)
-        {
-            var index = new CategoryIndex(words);
-            HashSet<int> named = [.. bySite.SelectMany(own => own ?? []).Select(word => index.Of(word))];
-            return words.Where((_, at) => !named.Contains(at)).Select(word => new ScarceValue(column, word));
-        }
-
-        if (!_fit.Applies || schema.Picture is not null)
-        {
-            return schema;
-        }
-
-        IEnumerable<ScarceValue> levels = schema.Columns.Where(column => column.HasCategories).SelectMany(
-            column => ListUnnamed(column.Name, column.Categories, tables.Select(table => table.Find(column.Name)?.Words)));
-        IEnumerable<ScarceValue> classes = ListUnnamed(null, schema.Label.Classes, tables.Select(table => table.Classes));
-        return schema with { Scarce = ScarceValues.Create(_fit.PeopleMin, [.. classes, .. levels]) };
-    }
 
     /// <summary>Returns the findings on the scarce classes of a schema whose people no sum has counted.</summary>
     /// <exception cref="AgreementException">Fewer than two classes remain.</exception>
@@ -40,7 +18,7 @@ internal sealed class ScarceWords(IReadOnlyList<SiteTable> tables)
         return CheckClasses(schema.Label, scarce, HasRareClass ? scarce : [], isPooled: false);
     }
 
-    /// <summary>Replaces the marks of <see cref="MarkUnnamed"/> by what the column sums show.</summary>
+    /// <summary>Replaces the marks of <see cref="UnnamedWords"/> by what the column sums show.</summary>
     /// <param name="isComplete">Whether the sums include every site that has described its table.</param>
     /// <exception cref="AgreementException">Fewer than two classes remain.</exception>
     public (ScarceValues? Scarce, Finding[] Findings) Count(

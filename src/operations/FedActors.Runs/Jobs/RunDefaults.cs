@@ -26,7 +26,7 @@ internal static class RunDefaults
             "data.blobs.examples=1000", "data.blobs.test-examples=200",
         ];
 
-    /// <summary>Gives generated and published data the <see cref="AutomaticDefaults"/> too, which a run file must state.</summary>
+    /// <summary>Gives generated and published data the <see cref="AutomaticDefaults"/> too. A run file must state them.</summary>
     /// <param name="parseWith">Parses the run with one more default.</param>
     /// <param name="isGenerated">Whether the run uses the generated data of <c>init</c>.</param>
     /// <param name="installed">What the program has registered; null for nothing.</param>

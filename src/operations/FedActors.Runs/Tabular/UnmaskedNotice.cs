@@ -11,8 +11,8 @@ internal static class UnmaskedNotice
 
         """;
 
-    public const string OfInit = "The sites also take part in runs whose settings exclude masks, in which the seed node sees each "
-        + "update. To withdraw that, delete the line with unmasked-updates in a site's node.conf.";
+    public const string OfInit = "The sites also take part in runs whose settings exclude masks, in which the seed node sees "
+        + "each update. To withdraw that, delete the line with unmasked-updates in a site's node.conf.";
 
     public const string InBrief = "A run whose settings exclude masks may show the seed node each site's updates.";
 }

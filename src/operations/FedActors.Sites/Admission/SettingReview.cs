@@ -33,7 +33,7 @@ internal static class SettingReview
             return null;
         }
 
-        string? unknown = UnknownColumns.ListLacking(run.Data, rows.Table.Options.Unused)?
+        string? unknown = UnknownColumns.ListLacking(run.Data, rows.Table.Options)?
             .Intersect(UnknownColumns.ListTyped(run.Data)).FirstOrDefault();
         if (unknown is null || HasJoined(site, options, run.Run))
         {

@@ -34,7 +34,8 @@ internal static class TableRelease
         {
             // Whether the rows are recognised depends on their values, and would leave without noise.
             RowMemory? memory = part.Data.Known is { } known ? known.Memory with { IsUnrecognised = false } : null;
-            return own.Statement with { Lacks = ListLacking(part, own.Table.Offered), Memory = memory };
+            string[]? lacks = part.Description is { } run ? UnknownColumns.ListLacking(run.Data, own.Table.Offered) : null;
+            return own.Statement with { Lacks = lacks, Memory = memory };
         }
 
         if (part.Data?.Study is { Table: var table, Stride: var stride })
@@ -47,7 +48,7 @@ internal static class TableRelease
                 IdleConsent = part.IdleConsent,
                 FixedTerms = part is { Consent: null, IdleConsent: null } ? part.FixedTerms : null,
                 WithholdsNewWords = part.Consent is not null && !part.Rules.Permissions.HasFlag(SitePermissions.NewCategories),
-                Lacks = ListLacking(part, table.Options.Unused),
+                Lacks = ListLacking(part, table.Options),
             };
         }
 
@@ -116,13 +117,13 @@ internal static class TableRelease
         SiteTable table = SiteTable.Of(rows, rules.CellMin);
         return table with
         {
-            GivesSums = withSums && GivesSums(part), Lacks = ListLacking(part, rows.Table.Options.Unused),
+            GivesSums = withSums && GivesSums(part), Lacks = ListLacking(part, rows.Table.Options),
             RowsPerPerson = part.IsOpen ? null : table.RowsPerPerson,
             Memory = part.Data.Known is { Memory: var memory }
                 ? memory with { HeldBackMax = HeldBackRows.Bound(part.Data.HeldBack, rules.CellMin) }
                 : null,
             HasPeaks = withSums && GivesSums(part)
-                && part.Description is { Protection.IsMasked: false, Method.Model.Kind: var kind }
+                && part.Description is { Protection: { IsMasked: false } or { FollowsQuorum: true }, Method.Model.Kind: var kind }
                 && SiteTable.FindPeaks(rows, kind, rules.CellMin, rules.RowsMin),
         };
     }
@@ -138,6 +139,6 @@ internal static class TableRelease
         return least > 1 ? least : null;
     }
 
-    private static string[]? ListLacking(SiteRun part, IReadOnlyList<string> known) =>
-        part.Description is { } run ? UnknownColumns.ListLacking(run.Data, known) : null;
+    private static string[]? ListLacking(SiteRun part, TableOptions table) =>
+        part.Description is { } run ? UnknownColumns.ListLacking(run.Data, table) : null;
 }

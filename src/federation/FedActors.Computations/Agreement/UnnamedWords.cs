@@ -1,0 +1,31 @@
+namespace FedActors.Computations.Agreement;
+
+/// <summary>Until the people are counted, a class or level is scarce unless a site has named it.</summary>
+internal static class UnnamedWords
+{
+    public static FitThreshold FindThreshold(IEnumerable<SiteTable> tables) =>
+        new(tables.Max(table => table.CellMin) ?? DataSetRules.CellMinDefault);
+
+    /// <summary>Returns the schema with the words that none of these descriptions names as its scarce values.</summary>
+    public static Schema Mark(Schema schema, IReadOnlyList<SiteTable> tables)
+    {
+        FitThreshold fit = FindThreshold(tables);
+        if (!fit.Applies || schema.Picture is not null)
+        {
+            return schema;
+        }
+
+        IEnumerable<ScarceValue> levels = schema.Columns.Where(column => column.HasCategories).SelectMany(
+            column => List(column.Name, column.Categories, tables.Select(table => table.Find(column.Name)?.Words)));
+        IEnumerable<ScarceValue> classes = List(null, schema.Label.Classes, tables.Select(table => table.Classes));
+        return schema with { Scarce = ScarceValues.Create(fit.PeopleMin, [.. classes, .. levels]) };
+    }
+
+    private static IEnumerable<ScarceValue> List(
+        string? column, IReadOnlyList<string> words, IEnumerable<IReadOnlyList<string>?> bySite)
+    {
+        var index = new CategoryIndex(words);
+        HashSet<int> named = [.. bySite.SelectMany(own => own ?? []).Select(word => index.Of(word))];
+        return words.Where((_, at) => !named.Contains(at)).Select(word => new ScarceValue(column, word));
+    }
+}
