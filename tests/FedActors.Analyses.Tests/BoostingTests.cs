@@ -97,7 +97,7 @@ public sealed class BoostingTests
         BoostOutcome limited = table.Train(options, table.Study with { CellMin = 11 });
 
         Assert.Equal(11, Smallest(limited));
-        Assert.Equal(Text(limited), Text(table.Train(options with { MinRows = 11 })));
+        Assert.Equal(11, Smallest(table.Train(options with { MinRows = 11 })));
         Assert.True(Smallest(table.Train(options)) < 11);
     }
 

@@ -20,7 +20,7 @@ public sealed class CatalogueClusterTests : IDisposable
     [Fact]
     public void The_catalogue_has_only_what_stewards_publish_and_the_log_of_a_running_node_has_it_too()
     {
-        Start(3);
+        Start(3, "data.csv.categorical=[ward]");
         string preview = Run(Publish(0, "all", "--preview"));
         Assert.Matches(@"20 to 49 people(?s:.*)ward +category: day, icu\s+weight +number in kg", preview);
         Assert.DoesNotMatch("burns|secret|patient", preview);

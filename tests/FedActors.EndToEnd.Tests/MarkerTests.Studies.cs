@@ -48,7 +48,7 @@ public sealed partial class MarkerTests
     {
         List<string> found = SearchStudies(
             1, (_, directory) => Write(directory, new Random(1), [40, 40, 40, 40], [(0, 0, 2), (3, 1, 3)]),
-                "node.policy.cell-min=1");
+                "node.policy.cell-min=1", "node.policy.own-values=disclose");
 
         Assert.Contains("study-1: qz-category in the bytes of node-0", found);
         Assert.Contains("study-1: qz-category in the result", found);

@@ -64,7 +64,7 @@ public sealed partial class MarkerTests
         (int, int, int)[] planted = [(0, 0, 2), (1, 1, 2), (2, 2, 1), (3, 0, 3)];
 
         List<string> found = Search(1, (_, directory) =>
-            Write(directory, new Random(1), [40, 40, 40, 40], planted), "node.policy.cell-min=1");
+            Write(directory, new Random(1), [40, 40, 40, 40], planted), "node.policy.cell-min=1", "node.policy.own-values=disclose");
 
         Assert.Contains("study-0: qz-category in the bytes of node-0", found);
         Assert.Contains("study-0: qz-class in the bytes of node-1", found);

@@ -29,14 +29,16 @@ public sealed class RegionAnalysisTests
         // One region has the parent run's file, and the other has the file of an earlier training run.
         Site seed = top.Seed(run), first = north.Seed([.. run, "run.members-min=3"]);
         south.Seed("data.source=blobs", "run.members-min=3");
-        void Start(int site) => (site < 3 ? north : site < 6 ? south : top).Node(site, "data.source=csv", $"data.csv.file={tables[site]}");
+        void Start(int site) => (site < 3 ? north : south).Node(site, "data.source=csv", $"data.csv.file={tables[site]}");
         Array.ForEach([0, 1, 2, 3, 4, 5], Start);
 
         // The region has fixed its set of sites, which its next leader must read from the store.
         first.Until("cohort");
         first.Terminate();
         first.End();
-        Start(6);
+
+        // The site beside the regions has no peer with which to compare its wards, so it allows them.
+        top.Node(6, "data.source=csv", $"data.csv.file={tables[6]}", "data.csv.categorical=[ward]");
         Assert.False(seed.HasSaid("run-ended"));
         Site second = north.Seed([.. run, "run.members-min=3"]);
 

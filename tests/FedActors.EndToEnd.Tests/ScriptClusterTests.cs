@@ -171,7 +171,8 @@ public sealed class ScriptClusterTests
             data { source = declared, declared { features = 2, classes = 2 } }
             """);
         string directory = Path.GetDirectoryName(cluster.RunFile)!, script = Path.Combine(directory, "train.py"), rows = Path.Combine(directory, "rows.csv");
-        File.WriteAllText(rows, "age,pressure,ill\n40,120,no\n60,140,yes\n50,130,no\n70,150,yes\n");
+        File.WriteAllLines(rows,
+            ["age,pressure,ill", .. Enumerable.Range(0, 12).Select(row => $"{40 + row},{120 + row},{(row < 6 ? "no" : "yes")}")]);
         File.WriteAllText(script, """
             import array, fedactors
             for task in fedactors.tasks({"w": array.array("f", [1.0, 2.0])}, predict=lambda x: [[0.5, 0.5]] * len(x)):

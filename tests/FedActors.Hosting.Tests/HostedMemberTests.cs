@@ -87,8 +87,8 @@ public sealed class HostedMemberTests
             return;
         }
 
-        const string Run = "name = trial, run { rounds = 2, cohort = 2, members-min = 2, uploads-min = 2 }\n";
-        string table = $"age,outcome\n{string.Concat(Enumerable.Range(0, 200).Select(i => $"{i % 50},{(i % 50 < 25 ? "well" : "ill")}\n"))}";
+        const string Run = "name = trial, run { rounds = 30, cohort = 2, members-min = 2, uploads-min = 2 }\n";
+        string table = $"age,outcome\n{string.Concat(Enumerable.Range(0, 200).Select(i => $"{i},{((i % 7 * 20) + i < 160 ? "well" : "ill")}\n"))}";
         await using var federation = new Federation($"{Run}data.source = declared\n", $"{Run}data {{ source = csv, csv {{ file = patients.csv, label = outcome }} }}\n");
         IHost seed = await federation.SeedAsync(member => member.AddAkka(WithPorter));
         await federation.NodeAsync("anna", 0, member => member.AddAkka(WithPorter), table);
@@ -98,7 +98,7 @@ public sealed class HostedMemberTests
         await federation.NodeAsync("ben", 1, member => member.AddAkka(WithPorter), table);
         IActorRef aggregator = await ActorAsync<AggregatorProxy>(seed);
         using var patience = new CancellationTokenSource(Patience);
-        while ((await aggregator.Ask<RunState>(new GetRunState(), Patience, Cancellation)).Phase != "ended" || federation.Said.Count(said => said.Contains("Waiting for the next one", StringComparison.Ordinal)) < 2)
+        while ((await aggregator.Ask<RunState>(new GetRunState(), Patience, Cancellation)).Phase != "ended" || !federation.Said.Any(said => said.Contains("no run is active", StringComparison.Ordinal)))
         {
             await Task.Delay(50, patience.Token);
         }

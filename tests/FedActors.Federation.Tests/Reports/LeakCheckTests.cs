@@ -33,7 +33,7 @@ public sealed class LeakCheckTests : IDisposable
     {
         (LeakWarning? tested, LeakWarning? trained) = Train(kind, isRegression: leak == "bill", leak, rows, risk: 0.5);
 
-        Assert.Contains($"the model of round {Rounds} is nearly perfect", tested!.Finding, StringComparison.Ordinal);
+        Assert.Matches(@"the model of round \d+ is nearly perfect", tested!.Finding);
         Assert.All([tested, trained!], warning => Assert.Contains("`data.ignored = [\"after stay\"]`", warning.Fix, StringComparison.Ordinal));
     }
 

@@ -19,6 +19,7 @@ public sealed class SandboxChoiceTests
         model = torch.nn.Sequential(torch.nn.Linear(4, 3).requires_grad_(False), torch.nn.Linear(3, 2))
         rows = torch.utils.data.TensorDataset(torch.randn(40, 4), torch.randint(2, (40,)))
         for task in fedactors.tasks(model, data=torch.utils.data.DataLoader(rows, 8, shuffle=True, num_workers=2)):
+            torch.manual_seed(task.round)
             for x, y in task.batches():
                 task.backward(torch.nn.functional.cross_entropy(model(x), y))
                 model[1].weight.data -= task.learning_rate * model[1].weight.grad

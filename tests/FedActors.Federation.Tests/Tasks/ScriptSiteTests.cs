@@ -228,9 +228,10 @@ public sealed class ScriptSiteTests : IDisposable
     private static LocalUpdate Train(LocalCentre centre, FederatedTask task, FederationOptions options, int round) => LocalRound.Run(
         centre, new TrainingTask(1, new RoundNumber(round), new ClientId(0), options.Run.Local), task.InitialModel, TestContext.Current.CancellationToken);
 
+    /// <summary>Returns the script's weight. Plain averaging makes it the sum of the rounds' changes.</summary>
     private float Run(string script, string settings, string first = "")
     {
-        FederatedTask task = Start(script, settings, out FederationOptions options, first);
+        FederatedTask task = Start(script, $"training.automatic = false\n{settings}", out FederationOptions options, first);
         Outcome outcome = Outcome.Of(options, task: task);
         Assert.True(outcome.End.CommittedRounds == options.Run.RoundsMax, $"{outcome.End} {string.Join('\n', _said)}");
         ModelVector model = outcome.Models.Find(outcome.End.Model)!;

@@ -187,7 +187,7 @@ public sealed class StrategyByHandTests(StrategyByHandTests.Trainers trainers) :
             FederationOptions options = Texts.Options($$"""
                 data { source = none, centres = 3 }, run { cohort = 3, rounds = 3, attempts-max = 1, deadline = 600 s }, threads = 1
                 model { kind = python, script = "{{Write("train.py", Common + Script)}}" }, trainer.python = "{{Python.With("torch")}}"
-                training.batch-size = 20
+                training { automatic = false, batch-size = 20 }
                 {{settings}}
                 """);
             _task ??= FederatedTask.Create(options);

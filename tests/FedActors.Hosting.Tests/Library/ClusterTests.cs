@@ -11,7 +11,8 @@ public sealed class ClusterTests : LibraryTest
     [Fact]
     public async Task A_job_gives_on_a_cluster_the_model_of_its_run_file_and_nearly_that_of_this_process()
     {
-        await using var federation = new Federation(seedRun: "", nodeRun: "node.policy.cell-min-scope = all-sites\n");
+        await using var federation = new Federation(
+            seedRun: "", nodeRun: "node.policy { cell-min-scope = all-sites, permissions = [unmasked-updates] }\n");
         var byRows = new WeightedMean(update => update.Examples);
         await federation.SeedAsync(
             seed => seed.AddStrategy<Damped>().AddSelection(new LeastUsed(2)).AddRule(new MiddleValue()).AddRule(byRows));
@@ -96,7 +97,7 @@ public sealed class ClusterTests : LibraryTest
     [Fact]
     public async Task Each_run_queries_in_its_own_scope_under_the_site_s_policy_and_log()
     {
-        await using var federation = new Federation(seedRun: "", nodeRun: "");
+        await using var federation = new Federation(seedRun: "", nodeRun: "node.policy.permissions = [unmasked-updates]\n");
         await federation.SeedAsync(seed => seed.AddSelection(new Broken()));
         List<Records> scopes = [];
         await StartNodesAsync(

@@ -2,11 +2,14 @@ namespace FedActors.Hosting.Tests.Library;
 
 public sealed class MissingScoreTests : LibraryTest
 {
+    // Without masks, each site decides alone which of its scores it gives.
+    private static Job Unmask(Job job) => job.With("aggregation.encryption", "none");
+
     [Fact]
-    public async Task On_a_cluster_the_AUC_needs_the_counts_of_most_sites_and_says_so()
+    public async Task On_a_cluster_without_masks_the_AUC_needs_the_counts_of_most_sites_and_says_so()
     {
         await using var federation = new Federation(
-            seedRun: "", nodeRun: "node.policy { cell-min = 10, permissions = [unmasked-histograms] }\n");
+            seedRun: "", nodeRun: "node.policy { cell-min = 10, permissions = [unmasked-histograms, unmasked-updates] }\n");
         await federation.SeedAsync(_ => { });
 
         // The first site's 15 test rows give an accuracy, but cannot hold ten of each class.
@@ -16,7 +19,7 @@ public sealed class MissingScoreTests : LibraryTest
             await ClusterFederation.ConnectAsync(federation.IssueOperator(), Log, Cancellation);
         Task<RunResult> TrainAsync(ModelType model, int sites)
         {
-            Job job = Job.Classify("Outcome", model) with { Rounds = 6, Deadline = TimeSpan.FromMinutes(5) };
+            Job job = Unmask(Job.Classify("Outcome", model)) with { Rounds = 6, Deadline = TimeSpan.FromMinutes(5) };
             return cluster.RunAsync(job.With("run.members-min", sites) with { Name = $"run-{(int)model}-{sites}" }, Cancellation);
         }
 
@@ -45,6 +48,7 @@ public sealed class MissingScoreTests : LibraryTest
     public async Task A_local_site_with_fewer_test_rows_than_its_threshold_is_not_scored(ModelType model, bool isSimulated)
     {
         Job job = Job.Classify("Outcome", model) with { Rounds = 3 };
+        job = model == ModelType.Trees ? job : Unmask(job);
         Site[] usual = Patient.DrawSites(400), strict = [.. usual.Select(site => site.With("node.policy.cell-min", 60))];
 
         RunResult most = await Create(isSimulated, strict[0], usual[1], usual[2]).RunAsync(job, Cancellation);
@@ -65,7 +69,7 @@ public sealed class MissingScoreTests : LibraryTest
         // As on a cluster, the total of 120 test rows gives no accuracy if a class is below the threshold.
         Assert.Equal(["log-loss"], (await RunAsync(Mortality, sites)).Scores.Keys);
         Assert.Contains("accuracy", (await RunAsync(Mortality, milder)).Scores.Keys);
-        RequireReason(await RunAsync(Mortality, alone), "too few sites gave scores");
+        RequireReason(await RunAsync(Unmask(Mortality), alone), "too few sites gave scores");
     }
 
     [Fact]
@@ -86,7 +90,7 @@ public sealed class MissingScoreTests : LibraryTest
     private static void RequireReason(RunResult result, string reason)
     {
         Assert.False(result.Scores.TryGetValue("auc", out _));
-        Assert.Contains(reason, ReadReason(result));
+        Assert.True(ReadReason(result).Contains(reason), ReadReason(result));
         Assert.Contains(reason, Assert.Single(result.Findings, IsOnScores).Message);
     }
 }

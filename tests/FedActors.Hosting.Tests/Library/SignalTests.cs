@@ -100,7 +100,7 @@ public sealed class SignalTests : LibraryTest
     }
 
     [Fact]
-    public async Task A_site_says_nothing_of_its_peaks_under_masks_or_if_they_are_fewer_than_its_threshold()
+    public async Task A_site_says_nothing_of_its_peaks_under_stated_masks_or_if_they_are_fewer_than_its_threshold()
     {
         Site[] sites = DrawSites();
         sites[0] = sites[0].With("node.policy.cell-min", 70);

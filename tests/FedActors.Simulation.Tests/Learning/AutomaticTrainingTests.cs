@@ -32,8 +32,10 @@ public sealed class AutomaticTrainingTests : IDisposable
     [InlineData("run.rounds=60")]
     public void A_linear_model_is_the_same_however_the_rows_are_divided(params string[] settings)
     {
-        Played pooled = Play("partition.kind=iid", "data.centres=1", "run.members-min=1", "run.uploads-min=1");
-        Played skewed = Play(settings);
+        // Both runs need the same rows, and the shared split draws them for each site.
+        const string SameRows = "data.split=stable";
+        Played pooled = Play(SameRows, "partition.kind=iid", "data.centres=1", "run.members-min=1", "run.uploads-min=1");
+        Played skewed = Play([SameRows, .. settings]);
 
         Assert.Equal(pooled.Summary.Loss!.Value, skewed.Summary.Loss!.Value, 0.002);
         Assert.Contains(skewed.Rows, row => row.ValidationLoss is not null);
