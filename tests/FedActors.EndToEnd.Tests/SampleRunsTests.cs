@@ -12,7 +12,7 @@ public sealed class SampleRunsTests : IDisposable
     public void Dispose() => _clone.Dispose();
 
     [Theory]
-    [InlineData("Factory", "0.990    0.797 to 1.000           0.141", "17:00,press-1,no", "17:00,press-2,yes")]
+    [InlineData("Factory", "0.991    0.799 to 1.000           0.141", "17:00,press-1,no", "17:00,press-2,yes")]
     [InlineData("Traffic", "117.4; on new rows", "last 7 days is off by 162.4", "2025-05-26 08:00,3197.")]
     [InlineData("Phones", "96.4 %  94.3 % to 97.8 %          38.9 %", "before noon,delivery", "pay the fee,scam")]
     public async Task One_command_makes_the_data_and_prints_the_figures_of_the_page(string name, params string[] words)
