@@ -124,7 +124,8 @@ public sealed class InitImagesTests : IDisposable
     [Fact]
     public void A_simulation_of_the_folder_reads_each_sites_images()
     {
-        Run("init --to study a=a b=b --model mlp --set model.hidden=[8] --set training.automatic=false");
+        // A masked score needs test images at both sites.
+        Run("init --to study a=a b=b --model mlp --set model.hidden=[8] --set training.automatic=false --set data.test-share=0.4");
 
         Assert.Matches(@"(?s)damaged\.png.*accuracy +100\.0 %", Run("simulate study --rounds 40").Output);
     }

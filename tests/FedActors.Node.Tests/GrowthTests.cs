@@ -39,6 +39,7 @@ public sealed class GrowthTests : IDisposable
 
     [Theory]
     [InlineData(5, "", "", "warp south")]
+    [InlineData(5, "", "data.csv.categorical = []", "warp")]
     [InlineData(4, "", "", "")]
     [InlineData(9, "", "node.policy.cell-min = 10", "")]
     [InlineData(9, "", "node.policy { runs = [parts], metrics = [examples] }", "")]
@@ -202,7 +203,7 @@ public sealed class GrowthTests : IDisposable
             .Select(row => $"{row},{random.Next(100)}.{random.Next(1000, 9999)}").Prepend("line,defect,width"));
         File.WriteAllText(_directory["node.conf"], $$"""
             node { seeds = ["https://localhost:1"], state = state }
-            data { source = csv, csv.file = rows.csv }
+            data { source = csv, csv { file = rows.csv, categorical = [line] } }
             {{settings}}
             """);
         NodeOptions options = NodeProgram.Read(_directory["node.conf"], []);

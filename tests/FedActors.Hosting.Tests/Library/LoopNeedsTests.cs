@@ -182,6 +182,10 @@ public sealed class LoopNeedsTests : LibraryTest
                 task.Backward(Loss(module, batch));
                 task.State.Save("rows", rows + task.Data.Count);
             }
+
+            // A masked run ends if its model stays the same.
+            using IDisposable untracked = no_grad();
+            module.parameters().First().add_(0.01);
         }
     }
 
