@@ -11,7 +11,7 @@ namespace FedActors.EndToEnd.Tests;
 /// <summary>Each site has 30 patients, aged 40 to 69, with six visits each. One patient is in the ward "burns".</summary>
 public sealed class CatalogueClusterTests : IDisposable
 {
-    private static readonly string[] Own = ["data.csv.group=patient", "data.csv.ignored=[secret]"];
+    private static readonly string[] Own = ["data.csv.group=patient", "data.csv.ignored=[secret]", "data.csv.categorical=[ward]"];
 
     private readonly StudyCluster _study = new();
 
@@ -20,7 +20,7 @@ public sealed class CatalogueClusterTests : IDisposable
     [Fact]
     public void The_catalogue_has_only_what_stewards_publish_and_the_log_of_a_running_node_has_it_too()
     {
-        Start(3, "data.csv.categorical=[ward]");
+        Start(3);
         string preview = Run(Publish(0, "all", "--preview"));
         Assert.Matches(@"20 to 49 people(?s:.*)ward +category: day, icu\s+weight +number in kg", preview);
         Assert.DoesNotMatch("burns|secret|patient", preview);

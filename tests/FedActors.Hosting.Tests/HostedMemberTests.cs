@@ -88,7 +88,9 @@ public sealed class HostedMemberTests
         }
 
         const string Run = "name = trial, run { rounds = 30, cohort = 2, members-min = 2, uploads-min = 2 }\n";
-        string table = $"age,outcome\n{string.Concat(Enumerable.Range(0, 200).Select(i => $"{i},{((i % 7 * 20) + i < 160 ? "well" : "ill")}\n"))}";
+        var random = new Random(1);
+        string DrawRow(double age) => FormattableString.Invariant($"{age:F2},{(age + random.Next(20) < 35 ? "well" : "ill")}\n");
+        string table = $"age,outcome\n{string.Concat(Enumerable.Range(0, 600).Select(_ => DrawRow(50 * random.NextDouble())))}";
         await using var federation = new Federation($"{Run}data.source = declared\n", $"{Run}data {{ source = csv, csv {{ file = patients.csv, label = outcome }} }}\n");
         IHost seed = await federation.SeedAsync(member => member.AddAkka(WithPorter));
         await federation.NodeAsync("anna", 0, member => member.AddAkka(WithPorter), table);

@@ -211,6 +211,7 @@ internal sealed record UnscoredRun(
         { Global: not null } => ModelSummary.None("the evaluation gave no usable predictions. The model may have diverged"),
         _ when sites.IsOfCentresOnly => ModelSummaries.OnlyPersonal,
         _ when sites is { Summary: null, MeasuredOn: "train" } => ModelSummaries.NoTestRows,
+        _ when sites.Summary is null && WithholdsSiteScores && Task.Evaluator is null => ModelSummaries.NoTestRows,
         _ => sites.Summary,
     };
 

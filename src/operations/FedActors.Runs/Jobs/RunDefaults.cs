@@ -37,7 +37,9 @@ internal static class RunDefaults
         ConfigSection root = parseWith(Automatic);
         FederationOptions tried = reader.ReadForCluster(root, installed);
         List<string> settings = [.. ChooseLearningRate(tried, isGenerated)];
-        if (AutomaticDefaults.AppliesTo(tried))
+
+        // A reader that lacks the user's strategy cannot choose for it, so the choices are written down.
+        if (AutomaticDefaults.AppliesTo(tried) && StrategyCatalogue.BuiltIn.Names.Contains(tried.Strategy.Name))
         {
             return [.. settings];
         }
