@@ -74,6 +74,21 @@ public sealed class LonePersonTests : IDisposable
         Assert.False(File.Exists(_directory["out/model.safetensors"]));
     }
 
+    [Theory]
+    [InlineData("mlp")]
+    [InlineData("trees")]
+    public void A_lone_outcome_that_no_site_names_is_refused_without_its_name(string kind)
+    {
+        var random = new Random(1);
+        WriteTables(rowsPerPerson: 1, person => DrawPerson(random, _ => person == 7 ? "kuru" : "healthy"));
+
+        CliOutcome run = Train(kind, Way.Folder, isRegression: false);
+
+        Assert.NotEqual(0, run.Code);
+        Assert.Contains("Each other class has fewer than 5 people", run.Errors);
+        Assert.DoesNotContain("kuru", run.Errors);
+    }
+
     [Fact]
     public void An_outcome_that_is_rare_only_at_each_site_is_learnt()
     {

@@ -82,8 +82,16 @@ internal sealed class RareClasses(string label, int cellMin, string declaration)
 
     public Finding ReportLeftOut() => new Finding.RareClass(label, cellMin, declaration);
 
+    /// <summary>Returns the refusal for a label whose only other classes are too rare for any site to name.</summary>
+    public string DescribeLostOutcome(IReadOnlyList<string> named) =>
+        $"{DescribeNamed(named)}. Each other class has fewer than {cellMin} people at each site "
+        + "(node.policy.cell-min), and a model of it could describe them. Add rows or sites with such a class, or choose another "
+        + $"label. If all sites together have {cellMin} people with it, list the classes in the run file: {declaration}.";
+
     public string DescribeTooFew(IReadOnlyList<string> named) =>
-        "the sites report " + (named is [var only] ? $"only one class in \"{label}\": {only}" : $"no class in \"{label}\"")
-        + $". Two or more are needed, and a site does not report a class with fewer than {cellMin} rows (node.policy.cell-min). "
-        + $"List the classes in the run file: {declaration}.";
+        $"{DescribeNamed(named)}. Two or more are needed, and a site does not report a class with fewer than {cellMin} rows "
+        + $"(node.policy.cell-min). List the classes in the run file: {declaration}.";
+
+    private string DescribeNamed(IReadOnlyList<string> named) =>
+        "the sites report " + (named is [var only] ? $"only one class in \"{label}\": {only}" : $"no class in \"{label}\"");
 }

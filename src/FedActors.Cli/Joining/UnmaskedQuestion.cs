@@ -12,8 +12,9 @@ internal static class UnmaskedQuestion
             + "node then sees the updates, which can reveal rows.");
         bool consents = ConsentQuestion.Read(answers, output) == true;
         output.WriteLine(consents
-            ? $"The site takes part in such runs. To withdraw that, delete the line with unmasked-updates in {file}."
-            : $"The site declines such runs. To consent later, add to {file}: node.policy.permissions += unmasked-updates");
+            ? $"The site takes part in runs without masks. To withdraw that, delete the line with unmasked-updates in {file}."
+            : $"The site declines runs without masks. To consent later, add to {file}: "
+                + "node.policy.permissions += unmasked-updates");
         return consents;
     }
 }

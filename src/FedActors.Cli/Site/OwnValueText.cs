@@ -26,7 +26,7 @@ internal static class OwnValueText
         DescribeWaiting(lists.Select(list => FormatLine(list.Column, list.Withheld.Select(level => level.Value))));
 
     private static IEnumerable<string> DescribeWaiting(IEnumerable<string> lines) => AddHeading(
-        "Runs make each of these values public if another site has it too, or if they predict its column. "
+        "Runs make each of these values public if another site has it too, or if its column is the label. "
         + $"Otherwise it counts as \"{SchemaColumn.Other}\" until the column is allowed:", lines);
 
     private static IEnumerable<string> AddHeading(string heading, IEnumerable<string> lines) =>

@@ -60,7 +60,7 @@ internal sealed class FeatureMerge(
                 var rare = RareClasses.InStudy(label, cellMin);
                 yield return rare.AddOtherAnswer(levels, notes) is [_, _] answers
                     ? column with { Levels = answers }
-                    : throw new AgreementException(rare.DescribeTooFew(levels));
+                    : throw new AgreementException(rare.DescribeLostOutcome(levels)) { IsOfSettings = true };
             }
             else if (isLabel)
             {

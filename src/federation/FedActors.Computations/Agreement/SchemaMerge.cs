@@ -199,7 +199,9 @@ internal sealed class SchemaMerge(IReadOnlyList<(string Site, SiteTable Table)> 
         var rare = new RareClasses(name, CellMin, $"data.schema = {{ label = {Quoted(name)}, classes = [...] }}");
         if (classes.Count == 1 && sites.Any(each => each.Table.HasRareClass))
         {
-            classes = rare.AddOtherAnswer(classes, _notes);
+            classes = rare.AddOtherAnswer(classes, _notes) is [_, _] answers
+                ? answers
+                : throw new AgreementException(rare.DescribeLostOutcome(classes)) { IsOfSettings = true };
             isYesNo = Wording.AreYesNo(classes);
         }
 

@@ -6,8 +6,8 @@ internal static class UnmaskedReview
     public static RunRefusal Refusal { get; } = new(
         DeclineCause.Policy, $"policy: {Lacks}", $"policy, rule {Lacks}");
 
-    private const string Lacks = "permissions: the run does not mask updates. Start it with aggregation.encryption = auto, or the "
-        + "site must add unmasked-updates to node.policy.permissions";
+    private const string Lacks = "permissions: the run does not mask updates. Remove the setting that excludes masks, such as a "
+        + "robust rule or run.late = carry, or the site must add unmasked-updates to node.policy.permissions";
 
     public static bool IsAskedBy(RunDescription? run) =>
         run is null or { Study: null, Method.IsEvaluation: false, Protection.IsMasked: false };
