@@ -72,10 +72,16 @@ internal static class CountCommand
             margin is not null
             ? [$"about {people} people {where} (± {margin}, 19 times in 20)",
                 .. GuaranteeText.Budgets(result!.Study).Select(SafeText.Line)]
-            : [result is null ? "withheld: a site declined. This says nothing about the number of people at the other sites."
-            : people is null ? $"withheld: fewer than {result.Study.CellMin} people can be counted {where}"
-            : result.Participants.HoldsBack ? $"at least {people} people {where}; the sites held back "
-                + $"{HeldBackRows.Describe(result.Participants.HeldBackMax)} to protect individuals"
-            : $"{people} {(people == 1 ? "person" : "people")} {where}"]);
+            : [DescribeCount(result, people, where)]);
     }
+
+    private static string DescribeCount(StudyResult? result, long? people, string where) => (result, people) switch
+    {
+        (null, _) => "withheld: a site declined. This says nothing about the number of people at the other sites.",
+        (_, null) => $"withheld: fewer than {result.Study.CellMin} people can be counted {where}",
+        ({ Participants.HoldsBack: true }, _) => $"at least {people} people {where}; the sites held back "
+            + $"{HeldBackRows.Describe(result.Participants.HeldBackMax)} to protect individuals",
+        (_, 1) => $"1 person {where}",
+        _ => $"{people} people {where}",
+    };
 }
