@@ -5,6 +5,7 @@ using System.Text;
 using System.Text.Json;
 using FedActors.Cli.Tests.Faults;
 using FedActors.Core.Files;
+using Shared;
 
 namespace FedActors.Cli.Tests;
 
@@ -50,6 +51,23 @@ internal sealed class CliWorker
         return new CliOutcome(int.Parse(code, CultureInfo.InvariantCulture), output.Result, errors.Result);
     }
 
+    /// <summary>Runs a command until its <see cref="StalledDisk"/> stalls, and interrupts it. Returns the exit code.</summary>
+    public static int InterruptWhileWriting(string directory, params string[] arguments)
+    {
+        using Process process = new CliWorker()._process;
+        process.StandardInput.WriteLine(JsonSerializer.Serialize<string[]>([directory, StalledDisk.Argument, .. arguments]));
+        process.StandardInput.Close();
+        process.BeginOutputReadLine();
+        while (process.StandardError.ReadLine() is { } line && line != StalledDisk.Line)
+        {
+        }
+
+        Assert.False(process.HasExited, "The command has ended before its disk stalled.");
+        Signals.Send(process.Id, ProcessSignal.Interrupt);
+        Assert.True(process.WaitForExit(TimeSpan.FromMinutes(2)), "The interrupted command still runs.");
+        return process.ExitCode;
+    }
+
     /// <summary>Runs in the worker, instead of the program's entry point, until the test process exits.</summary>
     public static void Serve()
     {
@@ -72,6 +90,12 @@ internal sealed class CliWorker
 
     private static int RunCommand(string[] arguments)
     {
+        if (arguments is [StalledDisk.Argument, .. var stalled])
+        {
+            ResultFiles.Disk = new StalledDisk();
+            return CommandLine.Run(stalled);
+        }
+
         if (arguments is not [FailingDisk.Argument, var step, .. var command])
         {
             return CommandLine.Run(arguments);

@@ -94,6 +94,16 @@ public sealed class SimulateCommandTests : IDisposable
     }
 
     [Fact]
+    public void Ctrl_c_while_a_slow_disk_takes_the_report_leaves_none_of_it()
+    {
+        int code = CliWorker.InterruptWhileWriting(
+            _directory.Path, "simulate", Scenario("quickstart"), "--rounds", "2", "--report", "report");
+
+        Assert.Equal(130, code);
+        Assert.False(Directory.Exists(_directory["report"]));
+    }
+
+    [Fact]
     public void A_scenario_with_a_table_prints_and_reports_it()
     {
         string[] small = ["--rounds", "2", "--set", "data.source=blobs", "--set", "data.idx=null", "--set", "table.rows.values=[mean, median]", "--set", "table.columns.values=[none, sign-flip]"];

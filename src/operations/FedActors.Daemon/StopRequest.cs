@@ -93,7 +93,7 @@ internal sealed class StopRequest : IDisposable
     private void Leave(HostExit exit)
     {
         SayGoodbye?.Invoke();
-        Environment.Exit(_forced ?? (int)(exit == HostExit.Done ? HostExit.Failed : exit));
+        ResultFiles.ExitProcess(_forced ?? (int)(exit == HostExit.Done ? HostExit.Failed : exit));
     }
 
     private void OnSignal(PosixSignalContext context, string name)
@@ -101,7 +101,7 @@ internal sealed class StopRequest : IDisposable
         context.Cancel = true;
         if (Interlocked.Increment(ref _count) > 1)
         {
-            Environment.Exit(_forced ?? (int)HostExit.Failed);
+            ResultFiles.ExitProcess(_forced ?? (int)HostExit.Failed);
         }
 
         Ask(name, HostExit.Done);

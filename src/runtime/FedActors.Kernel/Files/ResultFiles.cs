@@ -1,3 +1,4 @@
+using System.Diagnostics.CodeAnalysis;
 using System.Text.RegularExpressions;
 
 namespace FedActors.Core.Files;
@@ -10,12 +11,33 @@ internal sealed partial class ResultFiles : IDisposable
 {
     private const UnixFileMode Private = UnixFileMode.UserRead | UnixFileMode.UserWrite;
 
+    // Guards the creation, renaming and removal of files, but not their writing.
+    private static readonly Lock Gate = new();
+    private static readonly HashSet<ResultFiles> Unfinished = [];
+    private static readonly TimeSpan GateWaitMax = TimeSpan.FromSeconds(5);
+
     private readonly List<StagedFile> _staged = [];
     private readonly List<FileStream> _claims = [];
     private readonly List<string> _outdated = [], _newFolders = [], _newFiles = [];
 
     /// <summary>A test replaces the disk, in a process of its own, to fail each step of a command.</summary>
     public static IDisk Disk { get; set; } = LocalDisk.Instance;
+
+    /// <summary>
+    /// Ends the process while other threads may be writing results. Each result is then either whole or absent, unless the disk
+    /// has stopped answering.
+    /// </summary>
+    [DoesNotReturn]
+    public static void ExitProcess(int code)
+    {
+        // The lock is never released, so that no writer goes on.
+        if (Gate.TryEnter(GateWaitMax))
+        {
+            Unfinished.ToList().ForEach(files => files.RemoveUncommitted());
+        }
+
+        Environment.Exit(code);
+    }
 
     /// <summary>Writes a result that is a single file.</summary>
     public static void Write(string path, Action<Stream> write)
@@ -68,6 +90,8 @@ internal sealed partial class ResultFiles : IDisposable
             CreateFolder(parent.FullName);
         }
 
+        using Lock.Scope turn = Gate.EnterScope();
+        Unfinished.Add(this);
         folder.Create();
         _newFolders.Add(folder.FullName);
     }
@@ -82,12 +106,12 @@ internal sealed partial class ResultFiles : IDisposable
         string stem = isStream ? Path.Combine(Path.GetTempPath(), "fedactors-output") : path;
         DiscardAbandoned(stem);
         string temporary = $"{stem}.new-{Path.GetRandomFileName().Remove(8, 1)}.tmp";
-        var file = new StagedFile(path, temporary, isStream ? Private : mode, Disk);
-        _staged.Add(file);
+        StagedFile file = Stage(path, temporary, isStream ? Private : mode);
         write(file.Content);
         file.Close();
 
         // An open handle tells other writers that the file is not abandoned.
+        using Lock.Scope turn = Gate.EnterScope();
         _claims.Add(DurableFile.OpenRead(temporary));
         return temporary;
     }
@@ -108,24 +132,11 @@ internal sealed partial class ResultFiles : IDisposable
     /// <summary>Renames each file once, and flushes the folders.</summary>
     public void Commit()
     {
-        List<string> changed = [.. _newFolders, .. _outdated];
-        foreach (StagedFile file in _staged)
-        {
-            if (PathStatus.IsStream(file.Path))
-            {
-                Send(file);
-                continue;
-            }
-
-            bool isNew = !Path.Exists(file.Path);
-            file.Rename();
-            changed.Add(file.Path);
-            _newFiles.AddRange(isNew ? [file.Path] : []);
-        }
-
-        _newFiles.Clear();
-        _newFolders.Clear();
-        _outdated.ForEach(File.Delete);
+        // A pipe can block for ever, so it is served outside the lock.
+        StagedFile[] streams = [.. _staged.Where(file => PathStatus.IsStream(file.Path))], files = [.. _staged.Except(streams)];
+        Array.ForEach(streams, Send);
+        string[] changed = [.. _newFolders, .. _outdated, .. files.Select(file => file.Path)];
+        Rename(files);
         foreach (string folder in changed.Select(path => Path.GetDirectoryName(path)!).Distinct())
         {
             FlushFolder(folder);
@@ -135,8 +146,40 @@ internal sealed partial class ResultFiles : IDisposable
     /// <summary>Without a commit, removes all that was created, so that the command can be repeated.</summary>
     public void Dispose()
     {
-        _claims.ForEach(claim => claim.Dispose());
+        using Lock.Scope turn = Gate.EnterScope();
         _staged.ForEach(file => file.Dispose());
+        RemoveUncommitted();
+        Unfinished.Remove(this);
+    }
+
+    private StagedFile Stage(string path, string temporary, UnixFileMode? mode)
+    {
+        using Lock.Scope turn = Gate.EnterScope();
+        Unfinished.Add(this);
+        _staged.Add(new StagedFile(path, temporary, mode, Disk));
+        return _staged[^1];
+    }
+
+    private void Rename(StagedFile[] files)
+    {
+        using Lock.Scope turn = Gate.EnterScope();
+        foreach (StagedFile file in files)
+        {
+            bool isNew = !Path.Exists(file.Path);
+            file.Rename();
+            _newFiles.AddRange(isNew ? [file.Path] : []);
+        }
+
+        _newFiles.Clear();
+        _newFolders.Clear();
+        _outdated.ForEach(File.Delete);
+    }
+
+    /// <summary>Leaves a file open that is being written, so that its writer meets no error.</summary>
+    private void RemoveUncommitted()
+    {
+        _claims.ForEach(claim => claim.Dispose());
+        _staged.ForEach(file => DurableFile.Discard(file.Temporary));
         _newFiles.ForEach(file => DurableFile.Discard(file));
         foreach (string folder in Enumerable.Reverse(_newFolders))
         {
