@@ -29,6 +29,6 @@ internal static class ConsentQuestion
         }
 
         output.Write("Type yes to consent; the default is no: ");
-        return answers.ReadLine()?.Trim().Equals("yes", StringComparison.OrdinalIgnoreCase);
+        return answers.ReadLine() is { } answer ? RunControlCommands.IsYes(answer) : null;
     }
 }

@@ -32,6 +32,6 @@ internal sealed class ProjectConsent(SiteRecords site, string kit, TextReader? a
     private bool Consents()
     {
         output.Write(answers is null ? "" : "Approve this project for this site? Type yes to approve: ");
-        return string.Equals(answers?.ReadLine()?.Trim(), "yes", StringComparison.OrdinalIgnoreCase);
+        return RunControlCommands.IsYes(answers?.ReadLine());
     }
 }

@@ -16,6 +16,7 @@ public sealed class ProjectConsentTests : IDisposable
 
     [Theory]
     [InlineData("yes\n", "approved")]
+    [InlineData("y\n", "approved")]
     [InlineData("\n", "pending")]
     [InlineData("no\n", "pending")]
     [InlineData("", "pending")]
