@@ -21,6 +21,21 @@ public sealed class YearTests
         Assert.InRange(totals.NewRowsInUse, 0.9 * totals.NewRows, totals.NewRows);
     }
 
+    [Theory]
+    [InlineData(6), InlineData(7)]
+    public void Answers_stay_apart_from_those_that_a_node_has_forgotten(int seed)
+    {
+        var totals = new YearTotals();
+        using var year = new PlayedYear(seed, totals) { LossRate = 0.5 };
+        for (int month = 1; month <= 8; month++)
+        {
+            year.PlayMonth(month);
+        }
+
+        Assert.InRange(totals.ReportedLosses, 5, totals.Losses);
+        Assert.Empty(totals.ClosePairs.Concat(totals.SeenRows).Concat(totals.Refusals));
+    }
+
     [Fact]
     public void A_row_that_was_absent_when_the_state_was_lost_does_not_return_as_unseen()
     {

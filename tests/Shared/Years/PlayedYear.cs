@@ -123,12 +123,7 @@ internal sealed class PlayedYear : IDisposable
             {
                 RowMemory memory = TableRelease.Describe(part)!.Memory!;
                 _totals.Unrecognised += memory.IsUnrecognised ? 1 : 0;
-                if (memory.IsLost)
-                {
-                    _totals.ReportedLosses++;
-                    audit.Forget();
-                }
-
+                _totals.ReportedLosses += memory.IsLost ? 1 : 0;
                 check(site, audit, part);
             }
 

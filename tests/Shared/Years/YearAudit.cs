@@ -8,7 +8,6 @@ internal sealed class YearAudit(string site, YearTotals totals)
     private readonly List<(string Name, int[] Columns, Dictionary<int, Patient> Rows)> _answers = [];
     private readonly Dictionary<string, HashSet<int>> _trained = [];
 
-    /// <summary>After a reported loss of the node's state, earlier answers are not protected.</summary>
     public void Forget() => _answers.Clear();
 
     /// <param name="columns">The columns whose sums over these patients the answer discloses.</param>

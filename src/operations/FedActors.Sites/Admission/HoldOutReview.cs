@@ -22,6 +22,7 @@ internal sealed class HoldOutReview(SiteLedgers ledgers, NodeOptions options, bo
             return sides;
         }
 
+        sides = HideFromForgotten(rows, sides);
         Side[] kept = ledgers.HoldOuts(options).Guard(rows, sides, changes);
         if (kept.Zip(sides).Count(row => row.First != row.Second) is > 0 and var count)
         {
@@ -31,5 +32,18 @@ internal sealed class HoldOutReview(SiteLedgers ledgers, NodeOptions options, bo
         }
 
         return kept;
+    }
+
+    private Side[] HideFromForgotten(ulong[] rows, Side[] sides)
+    {
+        if (ledgers.Record(options).FindForgotten(options.Rules.CellMin) is not { } forgotten)
+        {
+            return sides;
+        }
+
+        HashSet<ulong> Choose(Side side) =>
+            forgotten.Choose([.. rows.Where((_, row) => sides[row] == side)], ledgers.Rows(options).Owners);
+        HashSet<ulong> withheld = [.. Choose(Side.Training), .. Choose(Side.Test)];
+        return [.. rows.Zip(sides, (row, own) => withheld.Contains(row) ? Side.Withheld : own)];
     }
 }

@@ -339,7 +339,11 @@ internal sealed class RunReview(SiteContext site, string lane, ILogger log, Code
         (int people, string unit) = (data.People.All, data.Owners is null ? "rows" : "people");
         data.Study = data.Study is not { } read
             ? null : read with { Filter = filter, Entry = read.Entry with { IsExact = isExact } };
-        if (data.Study is { } pooled && _study!.MayCountOverAllSites && site.Ledgers.Studies(options).TrustsTotals(pooled.Entry))
+
+        // No total shows how many people a run differs by from a forgotten one.
+        ForgottenAnswers? forgotten = isExact ? null : site.Ledgers.Record(options).FindForgotten(cellMin);
+        if (data.Study is { } pooled && _study!.MayCountOverAllSites && forgotten is null
+            && site.Ledgers.Studies(options).TrustsTotals(pooled.Entry))
         {
             // StudyGuard decides once the total is known. No total hides a few rows whose sums are disclosed by site.
             data.Study = pooled with { Entry = pooled.Entry with { CountsOverAllSites = true } };
@@ -362,6 +366,16 @@ internal sealed class RunReview(SiteContext site, string lane, ILogger log, Code
         _claim?.Dispose();
         RowChanges changes = data.Known!.Changes;
         RowHistory history = site.Ledgers.Rows(options);
+        if (forgotten is not null && people >= cellMin)
+        {
+            if (people < forgotten.PeopleHeldBack + cellMin)
+            {
+                return RefuseBesideForgotten(filter);
+            }
+
+            selected = [.. selected.Except(forgotten.Choose(selected, history.Owners))];
+        }
+
         RowHistory.RowClaim? Claim(ulong[] rows) => data.Study is { } study
             ? site.Ledgers.Studies(options).Claim(study.Entry, rows, filter, changes)
             : history.Claim(rows, filter, changes: changes);
@@ -396,6 +410,13 @@ internal sealed class RunReview(SiteContext site, string lane, ILogger log, Code
 
         data.Keep(usable);
         return null;
+    }
+
+    private static RunRefusal RefuseBesideForgotten(string? filter)
+    {
+        const string Cause = "has lost its record of earlier runs, and has too few rows to keep this run apart from those. "
+            + "Restore the node's state, or use a project with close-questions = record";
+        return new(DeclineCause.Policy, filter is null ? $"it {Cause}" : FilterRefused, $"this site {Cause}");
     }
 
     private SiteRequest RequestOf(RunDescription description, DataSetRules rules, Table? table, bool hasRows) => new(

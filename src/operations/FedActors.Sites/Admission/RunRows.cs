@@ -37,8 +37,9 @@ internal sealed class RunRows(RecognisedRows rows, RowChanges changes)
         if (_lostRun is not null)
         {
             yield return $"this site has answered run {SafeText.Line(_lostRun)}, but the node's state has no record of it: the "
-                + "state was lost, or restored from an older backup. The node takes part, but cannot compare its answers with "
-                + "the forgotten ones, and counts no row as unseen by their models. If a newer backup exists, restore it";
+                + "state was lost, or restored from an older backup. The node takes part, but from now on holds back a few rows "
+                + "to keep its answers apart from the forgotten ones, and counts no row as unseen by their models. If a newer backup "
+                + "exists, restore it";
         }
 
         if (rows.IsUnrecognised)

@@ -49,5 +49,5 @@ internal sealed class RowOwners
         return Array.FindAll(rows, row => chosen.Contains(PersonOf(row)));
     }
 
-    private ulong PersonOf(ulong row) => _personOf.GetValueOrDefault(row, row);
+    public ulong PersonOf(ulong row) => _personOf.GetValueOrDefault(row, row);
 }

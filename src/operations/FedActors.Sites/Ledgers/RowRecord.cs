@@ -15,6 +15,7 @@ internal sealed class RowRecord(string state, bool isTrial = false)
 
     private KnownRows _latest = KnownRows.Begin(secret: 0);
     private string? _lost;
+    private ulong? _lossSecret;
 
     public KnownRows Latest => _gate.Read(() => _latest);
 
@@ -27,7 +28,14 @@ internal sealed class RowRecord(string state, bool isTrial = false)
         // A node of an earlier release has no record, but a list of its runs.
         bool isEarlier = !Directory.Exists(Path.GetDirectoryName(_path)) || Find(run) is { LostRun: null };
         _lost = isKnown || (isEarlier && EarlierRows.ListRuns(DataSetFolder.At(state)).Contains(run)) ? _lost : run;
+        _lossSecret ??= _lost is null ? null : DrawSecret();
     }
+
+    /// <summary>Returns null unless the record has ever been found to lack a run.</summary>
+    public ForgottenAnswers? FindForgotten(int cellMin) =>
+        _gate.Read(() => _lossSecret ?? LearntRows.Read(state, LearntRows.UnknownRuns)?.Secret) is { } secret && cellMin > 1
+            ? new(secret, cellMin)
+            : null;
 
     /// <summary>Identifies the present rows of a table, and records them.</summary>
     /// <param name="needsKey">False to match by the other columns if the site's key is faulty.</param>
@@ -42,7 +50,7 @@ internal sealed class RowRecord(string state, bool isTrial = false)
         }
 
         KnownRows known = KnownRowsFile.Read(_path)
-            ?? KnownRows.Begin(BitConverter.ToUInt64(RandomNumberGenerator.GetBytes(8)), RowHistory.FindLatestRevision(state));
+            ?? KnownRows.Begin(DrawSecret(), RowHistory.FindLatestRevision(state));
         (TableExport export, RowPairs pairs, ulong[] fingerprints) = Match(source.Scanned, known);
         if (needsKey && export.KeyProblem is { } problem)
         {
@@ -87,7 +95,10 @@ internal sealed class RowRecord(string state, bool isTrial = false)
 
         // Runs that the record does not know may have learnt from any row.
         LearntRows? unknown = _lost is null ? null
-            : LearntRows.Create(_latest, Enumerable.Range(0, _latest.Ids.Length)) with { LostRun = _lost, IsForgotten = true };
+            : LearntRows.Create(_latest, Enumerable.Range(0, _latest.Ids.Length)) with
+            {
+                LostRun = _lost, IsForgotten = true, Secret = _lossSecret,
+            };
         unknown?.Write(state, LearntRows.UnknownRuns);
         rows = rows with { LostRun = _lost };
         LearntRows? before = LearntRows.Read(state, run);
@@ -99,7 +110,7 @@ internal sealed class RowRecord(string state, bool isTrial = false)
 
         // This comes last, because it ends the reports of the loss.
         unknown?.Write(state, _lost!);
-        _lost = null;
+        (_lost, _lossSecret) = (null, null);
         return both.LostRun;
     }
 
@@ -116,6 +127,8 @@ internal sealed class RowRecord(string state, bool isTrial = false)
     /// <summary>Returns null if the site has certainly not taken part in the run.</summary>
     public LearntRows? Find(string run) =>
         _gate.Read(() => LearntRows.Read(state, run) ?? LearntRows.Read(state, LearntRows.UnknownRuns));
+
+    private static ulong DrawSecret() => BitConverter.ToUInt64(RandomNumberGenerator.GetBytes(sizeof(ulong)));
 
     /// <summary>The fingerprints need a pass of their own, which runs beside the matching.</summary>
     private static (TableExport Export, RowPairs Pairs, ulong[] Fingerprints) Match(SourceRows source, KnownRows known)
