@@ -4,7 +4,7 @@ namespace FedActors.Bench.Churn;
 
 /// <summary>
 /// Measures the accuracy that automatic training loses if sites die, join, work in shifts or send noise. A cell is one model,
-/// one kind of sites, and masks or none. Its figure is the mean over the random seeds.
+/// one kind of sites, and one kind of masks. Its figure is the mean over the random seeds.
 /// </summary>
 internal static class ChurnBench
 {
@@ -13,6 +13,13 @@ internal static class ChurnBench
         ("softmax", "kind = softmax"),
         ("dense", "kind = mlp, hidden = [32]"),
         ("cnn", "kind = cnn, layers = [\"conv 6 3x3\"]"),
+    ];
+
+    private static readonly (string Name, string Settings)[] Masks =
+    [
+        ("plain", "encryption = none"),
+        ("default", "encryption = auto"),
+        ("masked", "encryption = secagg-plus, dropout-rate = 0"),
     ];
 
     public static void Run(BenchReport report)
@@ -26,17 +33,17 @@ internal static class ChurnBench
         var sites = new ChurnSites(folder);
         List<(string Cell, ChurnGap Gap)> gaps = [];
         List<bool> accusations = [];
-        foreach (var (cell, model, difference, isMasked, seed) in
+        foreach (var (cell, model, difference, masks, seed) in
             from model in Models
             from difference in Enum.GetValues<SiteDifference>()
-            from isMasked in (bool[])[false, true]
+            from masks in Masks
             from seed in Enumerable.Range(1, report.IsQuick ? 1 : 3)
-            let cell = $"{model.Name}, {difference}, {(isMasked ? "masked" : "plain")}".ToLowerInvariant()
+            let cell = $"{model.Name}, {difference}, {masks.Name}".ToLowerInvariant()
             where ChurnGap.IsChosen(report, cell, "dense, skewed, plain")
-            select (cell, model.Settings, difference, isMasked, seed))
+            select (cell, model.Settings, difference, masks, seed))
         {
-            using var trial = new ChurnTrial(model, isMasked, sites.Divide(difference, seed), seed);
-            ChurnGap[] found = [.. Measure(trial, isMasked)];
+            using var trial = new ChurnTrial(model, masks.Settings, sites.Divide(difference, seed), seed);
+            ChurnGap[] found = [.. Measure(trial, isMasked: masks != Masks[0])];
             report.Progress($"{cell}, seed {seed}: {trial.AllPresent:0.0} % in {trial.Rounds} rounds; points lost: "
                 + string.Join(' ', found.Select(gap => $"{gap.Value:0.0}")));
             gaps.AddRange(found.Select(gap => (cell, gap)));

@@ -18,7 +18,7 @@ internal sealed class ChurnTrial : IDisposable
     private readonly int _seed;
     private readonly RunLog _calm = new(() => 0);
 
-    public ChurnTrial(string model, bool isMasked, SiteSets sites, int seed)
+    public ChurnTrial(string model, string masks, SiteSets sites, int seed)
     {
         _seed = seed;
         File.WriteAllText(_file, $$"""
@@ -26,7 +26,7 @@ internal sealed class ChurnTrial : IDisposable
             model { {{model}} }
             data { source = blobs, centres = {{ChurnSites.Count}} }
             run { members-min = 4, uploads-min = 3, cohort = all, deadline = auto, wait-max = auto }
-            {{(isMasked ? "aggregation { encryption = secagg-plus, dropout-rate = 0 }" : "")}}
+            aggregation { {{masks}} }
             """);
         _task = FederatedTask.FromExamples(Scenario.ReadOptions(_file, new()).Options, sites);
         AllPresent = Play(_calm, protects: true, []);
