@@ -11,6 +11,18 @@ public sealed class LonePersonTests : IDisposable
     private const int People = 360, Bonus = 20;
     private const string Header = "site,person,years,job,shift,height,twin,bill,y", Usual = "33,clerk,day,170,0,50";
 
+    // A complete schema, which lists the lone level too.
+    private const string Schema = """
+        data.schema { label = y, mean = 2, deviation = 2, columns = [
+          { name = years, kind = number, mean = 18, deviation = 10 }
+          { name = job, kind = category, values = [clerk, nurse, porter, chaplain] }
+          { name = shift, kind = category, values = [day, night], missing = day }
+          { name = height, kind = number, mean = 170, deviation = 12, missing = 170 }
+          { name = twin, kind = number, mean = 0.01, deviation = 0.1 }
+          { name = bill, kind = number, mean = 50, deviation = 30, limit = 5 }
+        ] }
+        """;
+
     private static readonly string[] Sites = ["north", "south", "east"];
 
     // Person n alone has trait n, which replaces feature n + 1.
@@ -31,6 +43,8 @@ public sealed class LonePersonTests : IDisposable
     [InlineData("linear", Way.RunFile, 1)]
     [InlineData("linear", Way.Folder, 4)]
     [InlineData("mlp", Way.RunFile, 6)]
+    [InlineData("mlp", Way.Folder, 1)]
+    [InlineData("mlp", Way.UnmaskedFolder, 4)]
     [InlineData("trees", Way.RunFile, 6)]
     [InlineData("trees", Way.Folder, 1)]
     [InlineData("auto", Way.RunFile, 1)]
@@ -38,21 +52,82 @@ public sealed class LonePersonTests : IDisposable
     [InlineData("auto", Way.UnmaskedFolder, 1)]
     public void A_lone_trait_does_not_predict_its_persons_label(string kind, Way way, int rowsPerPerson)
     {
-        var random = new Random(rowsPerPerson + (int)way);
-        WriteTables(rowsPerPerson, person => person < Traits.Length
-            ? Plant(DrawPerson(random, years => $"{(years / 10) + Bonus}"), person)
-            : DrawPerson(random, years => $"{(years / 10.0) + random.NextDouble():F2}"));
+        PlantTraits(rowsPerPerson, new Random(rowsPerPerson + (int)way));
 
         CliOutcome run = Train(kind, way, isRegression: true);
 
         Assert.True(run.Code == 0, run.Errors);
         Assert.DoesNotContain("chaplain", ReadModel());
+        AssertNoTraitShows();
+    }
 
-        // A network can still respond to the last trait, a clipped extreme. The manual lists that limit.
-        IEnumerable<int> traits = Enumerable.Range(0, kind == "mlp" ? Traits.Length - 1 : Traits.Length);
-        double[] predicted = Predict([Usual, .. traits.Select(trait => Plant(Usual, trait))]);
-        Assert.InRange(predicted[0], 2, 6);
-        Assert.All(predicted, each => Assert.InRange(each - predicted[0], -Bonus / 4.0, Bonus / 4.0));
+    [Theory]
+    [InlineData("linear", Way.RunFile)]
+    [InlineData("linear", Way.Folder)]
+    [InlineData("mlp", Way.RunFile)]
+    [InlineData("mlp", Way.Folder)]
+    public void A_schema_with_its_own_scales_keeps_them_and_is_counted_too(string kind, Way way)
+    {
+        PlantTraits(rowsPerPerson: 4, new Random((int)way));
+
+        CliOutcome run = Train(kind, way, isRegression: true, Schema);
+
+        Assert.True(run.Code == 0, run.Errors);
+        Assert.Contains("""\"mean\":18,\"deviation\":10""", ReadModel());
+        AssertNoTraitShows();
+    }
+
+    [Theory]
+    [InlineData("linear", Way.Folder)]
+    [InlineData("mlp", Way.RunFile)]
+    [InlineData("mlp", Way.Folder)]
+    public void A_scarce_level_or_flag_gets_the_prediction_of_the_usual_value(string kind, Way way)
+    {
+        PlantTraits(rowsPerPerson: 1, new Random(2));
+
+        Assert.Equal(0, Train(kind, way, isRegression: true).Code);
+
+        // An empty job is filled with the usual one.
+        double[] predicted = Predict([Usual.Replace("clerk", ""), Plant(Usual, trait: 0), Usual, Plant(Usual, trait: 3)]);
+        Assert.Equal(predicted[0], predicted[1], tolerance: 1e-3);
+        Assert.Equal(predicted[2], predicted[3], tolerance: 1e-3);
+    }
+
+    [Theory]
+    [InlineData(Way.RunFile)]
+    [InlineData(Way.Folder)]
+    public void A_network_learns_a_flag_that_is_rare_only_at_each_site(Way way)
+    {
+        var random = new Random(1);
+        WriteTables(rowsPerPerson: 1, person => person < 9
+            ? Plant(DrawPerson(random, years => $"{(years / 10) + Bonus}"), trait: 3)
+            : DrawPerson(random, years => $"{(years / 10.0) + random.NextDouble():F2}"));
+
+        Assert.Equal(0, Train("mlp", way, isRegression: true).Code);
+
+        double[] predicted = Predict([Usual, Plant(Usual, trait: 3)]);
+        Assert.InRange(predicted[1] - predicted[0], 0.75 * Bonus, 1.25 * Bonus);
+    }
+
+    [Theory]
+    [InlineData("glm --family gaussian --formula y~years+job --set analysis.levels.job=[clerk,nurse,porter,chaplain]")]
+    [InlineData("glm --family gaussian --formula y~years+twin")]
+    [InlineData("cox --formula Surv(height,shift)~years+twin")]
+    public void An_analysis_refuses_a_term_that_one_person_with_many_rows_has(string analysis)
+    {
+        var random = new Random(1);
+        WriteTables(rowsPerPerson: 8, person =>
+        {
+            string row = DrawPerson(random, years => $"{years}").Replace("night", "1").Replace("day", "0");
+            return person == 0 ? Plant(Plant(row, trait: 0), trait: 3) : row;
+        });
+
+        CliOutcome created =
+            Run($"init --to try north=north.csv south=south.csv east=east.csv --set data.csv.group=person --analysis {analysis}");
+        CliOutcome run = created.Code == 0 ? Run("simulate try --out out") : created;
+
+        Assert.NotEqual(0, run.Code);
+        Assert.Matches("fewer than 5 people", run.Errors);
     }
 
     [Theory]
@@ -141,6 +216,17 @@ public sealed class LonePersonTests : IDisposable
         Assert.DoesNotContain("funeral", ReadModel());
     }
 
+    private void PlantTraits(int rowsPerPerson, Random random) => WriteTables(rowsPerPerson, person => person < Traits.Length
+        ? Plant(DrawPerson(random, years => $"{(years / 10) + Bonus}"), person)
+        : DrawPerson(random, years => $"{(years / 10.0) + random.NextDouble():F2}"));
+
+    private void AssertNoTraitShows()
+    {
+        double[] predicted = Predict([Usual, .. Traits.Select((_, trait) => Plant(Usual, trait))]);
+        Assert.InRange(predicted[0], 2, 6);
+        Assert.All(predicted, each => Assert.InRange(each - predicted[0], -Bonus / 4.0, Bonus / 4.0));
+    }
+
     private static string Plant(string row, int trait)
     {
         string[] cells = row.Split(',');
@@ -168,7 +254,7 @@ public sealed class LonePersonTests : IDisposable
     }
 
     /// <summary>No row is held out for testing, so that the planted people are trained on.</summary>
-    private CliOutcome Train(string kind, Way way, bool isRegression)
+    private CliOutcome Train(string kind, Way way, bool isRegression, string settings = "")
     {
         string brief = kind switch
         {
@@ -184,6 +270,7 @@ public sealed class LonePersonTests : IDisposable
                 {{(kind is "trees" or "auto" ? "" : "run.cohort = 3, data.centres = 3")}}
                 data { source = csv, label = y, regression = {{(isRegression ? "true" : "false")}}, test-share = 0 }
                 data.csv { file = all.csv, key = site, group = person }
+                {{settings}}
                 """);
             return Run("run try.conf --out out");
         }
@@ -191,7 +278,13 @@ public sealed class LonePersonTests : IDisposable
         string masks = way == Way.Folder ? "--masks" : "--set aggregation.encryption=none";
         CliOutcome created = Run($"init --to try north=north.csv south=south.csv east=east.csv --label y --model {kind} {masks} "
             + $"--set {brief} --set data.test-share=0 --set data.csv.group=person{(isRegression ? " --regression" : "")}");
-        return created.Code == 0 ? Run("simulate try --out out") : created;
+        if (created.Code != 0)
+        {
+            return created;
+        }
+
+        File.AppendAllText(_directory["try/run.conf"], $"\n{settings}\n");
+        return Run("simulate try --out out");
     }
 
     private double[] Predict(string[] rows)

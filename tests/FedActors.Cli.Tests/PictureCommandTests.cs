@@ -46,6 +46,33 @@ public sealed class PictureCommandTests : IDisposable
         Assert.Contains("the class \"orchid\" of \"class\" has fewer than 5 people", refused.Errors);
     }
 
+    [Theory]
+    [InlineData("data.pictures.classes")]
+    [InlineData("data.schema.label=class --set data.schema.classes")]
+    public void The_sites_count_the_images_of_a_stated_class(string setting)
+    {
+        CliOutcome Train(string name, int poppies)
+        {
+            foreach ((string site, int first) in ((string, int)[])[("a", 0), ("b", 1)])
+            {
+                Copy("poppy", $"{name}-{site}/poppy", Enumerable.Range(0, poppies).Where(image => image % 2 == first));
+                Copy("cornflower", $"{name}-{site}/cornflower", Enumerable.Range(6 * first, 6));
+            }
+
+            CliOutcome created = CliProcess.Run(_directory.Path,
+                $"init --to {name} a={name}-a b={name}-b --model softmax --set {setting}=[cornflower,poppy] --set run.rounds=2".Split(' '));
+            Assert.True(created.Code == 0, created.Errors);
+            return CliProcess.Run(_directory.Path, "simulate", name);
+        }
+
+        CliOutcome lone = Train("lone", poppies: 1), spread = Train("spread", poppies: 8);
+
+        Assert.Contains("the class \"poppy\" of \"class\" has fewer than 5 people", lone.Errors);
+        Assert.NotEqual(0, lone.Code);
+        Assert.True(spread.Code == 0, spread.Errors);
+        Assert.DoesNotContain("has fewer than 5 people", spread.Output + spread.Errors);
+    }
+
     [Fact]
     public void A_run_on_a_folder_gives_a_model_that_names_the_class_of_each_picture()
     {
@@ -98,5 +125,14 @@ public sealed class PictureCommandTests : IDisposable
 
         Assert.Equal((0, ""), (shown.Code, shown.Errors));
         Assert.Contains("poppy", shown.Output);
+    }
+
+    private void Copy(string flower, string folder, IEnumerable<int> images)
+    {
+        foreach (int image in images)
+        {
+            Directory.CreateDirectory(_directory[folder]);
+            File.Copy(_directory[$"flowers/{flower}/{image}.png"], _directory[$"{folder}/{image}.png"]);
+        }
     }
 }

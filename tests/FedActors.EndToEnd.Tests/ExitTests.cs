@@ -47,7 +47,7 @@ public sealed partial class ExitTests
             "AuthorsFit Capabilities CellMin ChecksEvents ChecksOutcomes Classes Columns Consent FixedTerms ForecastsFromOrigin "
             + "GivesSums GroupName GroupSize GrowsTrial HasDependentRows HasPeaks HasRareClass HoldOut IdleConsent IsGrey IsSmall "
             + "Label Lacks Magnitude Memory MissingWords Offer Parts Picture Privacy RowsMagnitude RowsPerPerson SeriesColumn "
-            + "SitesMin StaggersTrees Stride WithholdsClasses WithholdsNewWords",
+            + "SitesMin StaggersTrees StatesClasses Stride WithholdsClasses WithholdsNewWords",
         [typeof(ValueOffer)] = "Answers Asks Key Tags",
         [typeof(SiteConsent)] = "AllowsRepeats History IsGiven SitesMin",
         [typeof(CohortHistory)] = "Core Groups Latest Revealed Settled",

@@ -50,7 +50,10 @@ internal static class InitImages
     {
         ImageOptions options = OptionsOf(plan, site, plan.Run.Data.SchemaInForce);
         return SiteTable.Of(LabelledImages.Look(site.File!, options), LabelledImages.CountByClass(site.File!, options),
-            plan.NodeOf(site).Rules.CellMin) with { IsGrey = ImageFolder.MayStayGrey(site.File!, options) };
+            statesClasses: options.Classes is not [], plan.NodeOf(site).Rules.CellMin) with
+        {
+            IsGrey = ImageFolder.MayStayGrey(site.File!, options),
+        };
     }
 
     /// <summary>Returns the number of images that the run will use at a site, and warns about the files that it skips.</summary>

@@ -143,8 +143,8 @@ internal sealed class NameFinder(IReadOnlyList<InitSite> sites, string[] setting
         SiteTable Look(NodeOptions node)
         {
             string folder = node.Federation.Data.Pictures.Directory!;
-            return SiteTable.Of(
-                LabelledImages.Look(folder, options), LabelledImages.CountByClass(folder, options), node.Rules.CellMin);
+            return SiteTable.Of(LabelledImages.Look(folder, options), LabelledImages.CountByClass(folder, options),
+                statesClasses: options.Classes is not [], node.Rules.CellMin);
         }
 
         PublicNames names = PublicNames.None;

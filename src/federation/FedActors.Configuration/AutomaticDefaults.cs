@@ -21,7 +21,7 @@ internal static class AutomaticDefaults
     {
         bool trains = IsOpen(root, stated, "training.automatic") && CanBeAutomatic(stated);
         bool compresses = IsOpen(root, stated, Compression) && CanCompress(root, stated);
-        return AddSplit(root, stated) with
+        return AddCount(root, AddSplit(root, stated)) with
         {
             IsAutomatic = stated.IsAutomatic || trains,
             Run = stated.Run with { AutomaticCompression = stated.Run.AutomaticCompression || compresses },
@@ -37,6 +37,20 @@ internal static class AutomaticDefaults
         return IsOpen(root, stated, "data.split") && readsTables && !isPrivate
             ? stated with { Data = stated.Data with { Split = SplitKind.Shared } }
             : stated;
+    }
+
+    /// <summary>Has the sites count the people behind a complete schema. An initial model brings its own counts.</summary>
+    private static T AddCount<T>(ConfigSection root, T stated)
+        where T : FederationOptions
+    {
+        bool isNew = !stated.IsAsStated && !EffectiveConfiguration.HasWritten(root.Section("data"));
+        if (!isNew || stated is not { Data.Schema: { IsScaled: true } schema, Model.From: null, Run.RoundsMax: > 0 })
+        {
+            return stated;
+        }
+
+        T counted = stated with { Data = stated.Data with { Schema = schema with { IsUncounted = true, Scarce = null } } };
+        return counted.SitesAgreeOnColumns ? counted : stated;
     }
 
     /// <summary>

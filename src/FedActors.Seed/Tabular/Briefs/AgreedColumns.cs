@@ -11,5 +11,5 @@ internal sealed record AgreedColumns(Schema? Schema, bool IsUnscaled = false)
     /// <summary>The sites that contribute column sums for the draft schema.</summary>
     public IReadOnlyList<ReportedTable> Giving { get; init; } = [];
 
-    public static AgreedColumns Unscaled(SchemaDraft draft) => new(ColumnScaling.RemoveScales(draft), IsUnscaled: true);
+    public static AgreedColumns WithoutSums(SchemaDraft draft) => new(draft.SettleWithoutSums(), draft.LacksScales);
 }

@@ -20,7 +20,7 @@ internal sealed class DescribeStep(StepContext run, RunTables tables, bool isAga
         {
             Use(TableTraining.AsBegun(run.Options, known));
             Schema? stored = StoredColumns.SchemaOf(known).Schema;
-            tables.Columns = new AgreedColumns(stored, ColumnScaling.LacksScales(stored));
+            tables.Columns = new AgreedColumns(stored, ColumnScaling.LacksScales(run.Options, stored));
             return null;
         }
 
@@ -33,12 +33,19 @@ internal sealed class DescribeStep(StepContext run, RunTables tables, bool isAga
         }
 
         SchemaDraft? draft = agreement?.Draft;
-        if (draft is null ? !sites.Any(site => site.HasTable) : draft.Schema.Picture is not null)
+        Schema? stated = run.Options.Data.StatedSchema;
+        bool lacksTables = draft is null ? !sites.Any(site => site.HasTable) : draft.Schema.Picture is not null;
+        if (lacksTables && stated is null)
         {
             Use(TableTraining.WithoutTables(run.Options));
         }
 
-        tables.Columns = agreement is null ? ByPosition(sites) : ColumnsOf(sites, agreement);
+        tables.Columns = (agreement, stated) switch
+        {
+            (not null, _) => ColumnsOf(sites, agreement),
+            (_, not null) => new AgreedColumns(stated),
+            _ => ByPosition(sites),
+        };
         return Conclude(draft is null ? null : InputShape.Of(draft.Schema));
     }
 
@@ -208,20 +215,24 @@ internal sealed class DescribeStep(StepContext run, RunTables tables, bool isAga
         StoredChecks.Save(run.Store, run.Name, agreement.Checks);
         KindRequest.KeepTable(run, tables, sites);
         LogAgreement(sites, agreement);
-        if (draft.Schema.Picture is not null)
+        if (!draft.NeedsSums)
         {
-            return new AgreedColumns(draft.Schema);
+            return AgreedColumns.WithoutSums(draft);
         }
 
         ReportedTable[] giving = [.. (tables.FirstShift ?? sites).Where(site => site.Table is { GivesSums: true })];
         if (ColumnScaling.ValidateCount(run.Options.Run, giving.Length) is not { } warning)
         {
-            return AgreedColumns.Unscaled(draft) with { Draft = draft, Giving = giving };
+            return AgreedColumns.WithoutSums(draft) with { Draft = draft, Giving = giving };
         }
 
-        run.Log.Event(LogLevel.Warning, "columns", warning);
+        if (draft.LacksScales)
+        {
+            run.Log.Event(LogLevel.Warning, "columns", warning);
+        }
+
         ScarceClassCheck.CheckUncounted(run, draft, sites);
-        return AgreedColumns.Unscaled(draft);
+        return AgreedColumns.WithoutSums(draft);
     }
 
     private void LogAgreement(IReadOnlyList<ReportedTable> sites, ColumnAgreement agreement)

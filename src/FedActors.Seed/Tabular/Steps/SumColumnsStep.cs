@@ -42,7 +42,7 @@ internal sealed class SumColumnsStep(StepContext run, RunTables tables, Concurre
                     + "columns using only its own rows.",
                     ("reason", error.Message));
                 ScarceClassCheck.CheckUncounted(run, draft, giving);
-                tables.Columns = AgreedColumns.Unscaled(draft);
+                tables.Columns = AgreedColumns.WithoutSums(draft);
             }
 
             run.Sites.CloseSessions(
@@ -73,16 +73,15 @@ internal sealed class SumColumnsStep(StepContext run, RunTables tables, Concurre
         int counted = StoredColumns.SitesOf(run.Store, sums.Run.RunId);
         string asked = tables.FirstShift is null ? "all sites" : "the sites of the present shift";
         string sites = counted < wanted ? $"{counted} of {wanted} sites (the others were late)" : asked;
+        string scales = draft.LacksScales ? "; numeric columns are scaled by the pooled means and standard deviations" : "";
         run.Log.Event(counted < wanted ? LogLevel.Warning : LogLevel.Information, "columns",
-            $"the column statistics cover {found.Rows} rows from {sites}; numeric columns are scaled by the pooled means and "
-            + "standard deviations", ("rows", found.Rows),
-            ("run", sums.Name));
+            $"the column statistics cover {found.Rows} rows from {sites}{scales}", ("rows", found.Rows), ("run", sums.Name));
         bool isComplete = counted >= tables.Reports.Visitors.Count(site => site.Table is not null);
-        (ScarceValues? scarce, Finding[] findings) = scaling.FindScarce(totals.Values, found, isComplete);
+        (ScarceValues? scarce, Finding[] findings) = scaling.FindScarce(totals.Values, found, run.Options.Model, isComplete);
         ScarceClassCheck.Report(run, findings);
-        Schema scaled = found.Complete(draft.Schema) with { Scarce = scarce };
+        Schema scaled = found.Complete(draft.Schema);
         scaled = tables.FirstShift is null ? scaled : ScaleConstants(scaled, found, draft.Schema);
-        scaled = found.UniteVectors(scaled, run.Options.Model);
+        scaled = draft.Settle(found.UniteVectors(scaled, run.Options.Model), scarce);
         if (scaling.FindClipping(totals.Values, scaled, run.Options.Model.Kind) is { } clipping)
         {
             StoredChecks.Save(run.Store, run.Name, StoredChecks.Load(run.Store, run.Name).Add(clipping));

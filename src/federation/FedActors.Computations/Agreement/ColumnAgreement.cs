@@ -8,16 +8,20 @@ internal sealed record ColumnAgreement(SchemaDraft Draft, SiteChecks Checks, str
     /// <exception cref="AgreementException">The tables are incompatible with each other or with the model.</exception>
     public static ColumnAgreement Reach(FederationOptions run, IReadOnlyList<(string Site, SiteTable Table)> sites)
     {
-        SchemaDraft draft = new SchemaMerge([.. sites], run.Data.Schema).Run();
+        SchemaDraft draft = new SchemaMerge([.. sites], run.Data.StatedSchema ?? run.Data.Schema).Run();
         draft = draft with { Schema = SchemaOrder.Arrange(AddLevels(draft.Schema, run), run) };
-        draft = sites.All(site => site.Table.IsGrey) ? draft with { Schema = KeepGrey(draft.Schema, run) } : draft;
+        bool mayBeGrey = run.Data.StatedSchema is null && sites.All(site => site.Table.IsGrey);
+        draft = mayBeGrey ? draft with { Schema = KeepGrey(draft.Schema, run) } : draft;
         ModelFit.Require(run, draft.Schema);
 
         SiteTable[] tables = [.. sites.Select(site => site.Table)];
         UnknownColumns.Require(run, tables, [.. draft.Schema.Columns.Select(column => column.Name)]);
+        Schema marked = UnnamedWords.Mark(draft.Schema, tables);
         draft = draft with
         {
-            Schema = UnnamedWords.Mark(draft.Schema, tables),
+            Schema = marked,
+            Stated = run.Data.StatedSchema,
+            ScarceWithoutSums = UnnamedWords.AddNumbers(marked, tables, run.Model),
             Notes = [.. draft.Notes, .. KindAgreement.WarnOfUndeclared(run, tables)],
         };
         bool sharesHoldOut = run.Data is { Split: SplitKind.Shared, TimeColumn: null };

@@ -18,4 +18,23 @@ internal sealed record SchemaDraft(Schema Schema, long RowsUnit)
 
     /// <summary>Those of the notes that the run's result repeats.</summary>
     public Finding[] Findings { get; init; } = [];
+
+    /// <summary>The run's own schema if it has its scales, so that the sums only count people; otherwise null.</summary>
+    public Schema? Stated { get; init; }
+
+    /// <summary>What is scarce if the columns are not summed.</summary>
+    public ScarceValues? ScarceWithoutSums { get; init; }
+
+    /// <summary>Whether the sums can change the schema. Images need them only for a class that no site has named.</summary>
+    public bool NeedsSums => Schema is { Picture: null } or { Scarce: not null };
+
+    /// <summary>Whether the sums must supply the scales.</summary>
+    public bool LacksScales => Stated is null && Schema.Picture is null;
+
+    /// <summary>Returns the schema to train with after the sums.</summary>
+    public Schema Settle(Schema scaled, ScarceValues? scarce) => (Stated ?? scaled) with { Scarce = scarce };
+
+    /// <summary>Returns the schema to train with if there are no sums. The orders of magnitude serve only to encode those.</summary>
+    public Schema SettleWithoutSums() => Settle(
+        Schema with { Columns = [.. Schema.Columns.Select(column => column with { Mean = 0, Deviation = 1 })] }, ScarceWithoutSums);
 }

@@ -27,6 +27,8 @@ internal sealed class SchemaMerge(IReadOnlyList<(string Site, SiteTable Table)> 
 
     public ColumnNotes OnColumns { get; } = new();
 
+    private long RowsUnit => 1L << Math.Clamp(sites.Max(each => each.Table.RowsMagnitude), 0, RowsMagnitudeMax);
+
     /// <summary>Returns the merged schema, without means and standard deviations.</summary>
     /// <exception cref="AgreementException">The tables are incompatible.</exception>
     public SchemaDraft Run()
@@ -136,13 +138,19 @@ internal sealed class SchemaMerge(IReadOnlyList<(string Site, SiteTable Table)> 
     /// <summary>Merges image descriptions. The sites must agree on the classes and the image size.</summary>
     private SchemaDraft Pictures()
     {
+        // A stated shape has the sites convert their images.
+        if (written is { Picture: not null })
+        {
+            return AddNotes(new(written, RowsUnit));
+        }
+
         // A site with grey images follows those that have stated one channel.
         bool isGreyStated = sites.Any(each => each.Table.Picture is [1, ..]);
         PictureShape? ShapeOf(SiteTable table) => PictureShape.Of(table.Picture) is { } own && isGreyStated && table.IsGrey
             ? own with { Channels = 1 } : PictureShape.Of(table.Picture);
         IGrouping<PictureShape?, (string Site, SiteTable Table)>[] alike = [.. sites.GroupBy(each => ShapeOf(each.Table))];
         return alike is [{ Key: { } shape }]
-            ? AddNotes(new(new Schema { Columns = [], Picture = shape, Label = written?.Label ?? Label() }, RowsUnit: 1))
+            ? AddNotes(new(new Schema { Columns = [], Picture = shape, Label = written?.Label ?? Label() }, RowsUnit))
             : throw new AgreementException(
                 "the sites' examples differ in shape: "
                 + $"{string.Join("; ", alike.Select(same => $"{Have(same.Select(each => each.Site))} {(same.Key is null ? "a table" : $"images of {same.Key} (channels, height, width)")}"))}. "
@@ -152,7 +160,7 @@ internal sealed class SchemaMerge(IReadOnlyList<(string Site, SiteTable Table)> 
     private SchemaDraft Draft(IReadOnlyList<SchemaColumn> columns, SchemaLabel label, IReadOnlyList<string> ignored) =>
         AddNotes(new(
             new Schema { Columns = columns, Label = label, Ignored = ignored, MissingWords = MissingWordsOf(columns, label) },
-            1L << Math.Clamp(sites.Max(each => each.Table.RowsMagnitude), 0, RowsMagnitudeMax)));
+            RowsUnit));
 
     private SchemaDraft AddNotes(SchemaDraft draft) => draft with
     {

@@ -19,6 +19,10 @@ internal sealed record SiteTable(string Label, IReadOnlyList<SiteColumn> Columns
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool WithholdsClasses { get; init; }
 
+    /// <summary>Whether the site's settings list the classes of its images, so that it may have few or none of one.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool StatesClasses { get; init; }
+
     /// <summary>The channels, height and width of the site's images; null for a table.</summary>
     public IReadOnlyList<int>? Picture { get; init; }
 
@@ -158,14 +162,21 @@ internal sealed record SiteTable(string Label, IReadOnlyList<SiteColumn> Columns
 
     /// <summary>Describes a site's images, subject to the site's disclosure threshold.</summary>
     /// <param name="pictures">The schema that the site derives from its own images.</param>
-    /// <param name="counts">
-    /// The number of images of each class; null if the class names do not come from the site's images.
-    /// </param>
-    public static SiteTable Of(Schema pictures, IReadOnlyList<long>? counts, int cellMin) => new(pictures.Label.Name, [])
+    /// <param name="counts">The number of images of each class; null for a public data set.</param>
+    /// <param name="statesClasses">Whether the class names come from the site's settings, and not from its images.</param>
+    public static SiteTable Of(Schema pictures, IReadOnlyList<long>? counts, bool statesClasses, int cellMin)
     {
-        Classes = [.. pictures.Label.Classes.Where((_, i) => counts is null || counts[i] >= cellMin)], Picture = pictures.Picture!.ToArray(),
-        GivesSums = false, CellMin = cellMin,
-    };
+        long images = counts?.Sum() ?? 0;
+        return new(pictures.Label.Name, [])
+        {
+            Classes = [.. pictures.Label.Classes.Where((_, i) => counts is null || statesClasses || counts[i] >= cellMin)],
+            StatesClasses = statesClasses && counts is not null,
+            Picture = pictures.Picture!.ToArray(),
+            RowsMagnitude = images < cellMin ? 0 : (int)Math.Ceiling(Math.Log2(images)),
+            GivesSums = images >= cellMin,
+            CellMin = cellMin,
+        };
+    }
 
     /// <summary>
     /// Describes a site's table, subject to the site's disclosure threshold. Columns that the site or the run excludes are

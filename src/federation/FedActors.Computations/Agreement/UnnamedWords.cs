@@ -10,15 +10,26 @@ internal static class UnnamedWords
     public static Schema Mark(Schema schema, IReadOnlyList<SiteTable> tables)
     {
         FitThreshold fit = FindThreshold(tables);
-        if (!fit.Applies || schema.Picture is not null)
+        if (!fit.Applies)
         {
             return schema;
         }
 
         IEnumerable<ScarceValue> levels = schema.Columns.Where(column => column.HasCategories).SelectMany(
             column => List(column.Name, column.Categories, tables.Select(table => table.Find(column.Name)?.Words)));
-        IEnumerable<ScarceValue> classes = List(null, schema.Label.Classes, tables.Select(table => table.Classes));
+        IEnumerable<ScarceValue> classes =
+            List(null, schema.Label.Classes, tables.Where(table => !table.StatesClasses).Select(table => table.Classes));
         return schema with { Scarce = ScarceValues.Create(fit.PeopleMin, [.. classes, .. levels]) };
+    }
+
+    /// <summary>Returns the scarce values of a marked schema if no column sums follow. Each site then counts for itself.</summary>
+    public static ScarceValues? AddNumbers(Schema marked, IReadOnlyList<SiteTable> tables, ModelOptions model)
+    {
+        FitThreshold fit = FindThreshold(tables);
+        ScarceValue[] numbers = [.. marked.Columns.Where(column => !column.HasCategories).Select(each => new ScarceValue(each.Name))];
+        return fit.Applies && numbers is not []
+            ? ScarceValues.Create(fit.PeopleMin, [.. marked.Scarce?.Values ?? [], .. numbers], model.HasHiddenLayers ? [] : null)
+            : marked.Scarce;
     }
 
     private static IEnumerable<ScarceValue> List(

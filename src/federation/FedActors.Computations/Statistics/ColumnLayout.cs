@@ -50,7 +50,7 @@ internal sealed class ColumnLayout
         for (int i = 0; i < Fields.Count; i++)
         {
             _peopleOffsets[i] = next;
-            next += Fields[i].Words?.Count ?? 0;
+            next += Fields[i].PeopleCounts;
         }
 
         Length = next;
@@ -74,11 +74,11 @@ internal sealed class ColumnLayout
 
     internal int OffsetOf(int field) => _offsets[field];
 
-    /// <summary>Returns the offset in the vector of the numbers of people with each level or class.</summary>
+    /// <summary>Returns the offset in the vector of a column's <see cref="Field.PeopleCounts"/>.</summary>
     internal int PeopleOffsetOf(int field) => _peopleOffsets[field];
 
     internal long[] ReadPeople(ReadOnlySpan<float> sums, int field) => Array.ConvertAll(
-        sums.Slice(_peopleOffsets[field], Fields[field].Words!.Count).ToArray(), share => (long)Math.Round(share * PeopleUnit));
+        sums.Slice(_peopleOffsets[field], Fields[field].PeopleCounts).ToArray(), share => (long)Math.Round(share * PeopleUnit));
 
     /// <summary>Returns the offset in the vector of a numeric column's moments for the given round.</summary>
     internal int MomentsOf(int field, int round) => _offsets[field] + ((round - 1) * Moments);
@@ -110,5 +110,9 @@ internal sealed class ColumnLayout
     /// <param name="Words">The column's levels or classes; null for numbers.</param>
     /// <param name="Unit">An upper bound on the column's root mean square at every site.</param>
     /// <param name="Other">The catch-all level for unlisted values; null if there is no such level.</param>
-    internal sealed record Field(string Name, IReadOnlyList<string>? Words, double Unit, string? Other = null);
+    internal sealed record Field(string Name, IReadOnlyList<string>? Words, double Unit, string? Other = null)
+    {
+        /// <summary>People are counted for each level or class, or else beyond the lower and the upper clipping limit.</summary>
+        public int PeopleCounts => Words?.Count ?? 2;
+    }
 }

@@ -24,21 +24,17 @@ internal sealed class ColumnScaling(SchemaDraft draft, IReadOnlyList<SiteTable> 
             + "node.policy.cell-min rows. Alternatively, set data.schema to a schema with means and standard deviations.";
     }
 
-    /// <summary>Returns the draft's schema without scales. Its orders of magnitude serve only to encode the sums.</summary>
-    public static Schema RemoveScales(SchemaDraft draft) =>
-        draft.Schema with { Columns = [.. draft.Schema.Columns.Select(column => column with { Mean = 0, Deviation = 1 })] };
-
-    /// <summary>Whether a stored schema comes from <see cref="RemoveScales"/>, so that each site scales its own rows.</summary>
-    public static bool LacksScales(Schema? schema) =>
-        schema?.Columns.Any(column => column is { FillNumber: null, FillCategory: null }) == true;
+    /// <summary>Whether a run's stored schema was settled without the scales, so that each site scales its own rows.</summary>
+    public static bool LacksScales(FederationOptions run, Schema? schema) => run.Data.StatedSchema is null
+        && schema?.Columns.Any(column => column is { FillNumber: null, FillCategory: null }) == true;
 
     public FederationStatistics Read(ReadOnlySpan<float> totals) =>
         FederationStatistics.Of(new ColumnLayout(draft), totals, RowsMin, _cellMin);
 
     /// <inheritdoc cref="ScarceWords.Count"/>
     public (ScarceValues? Scarce, Finding[] Findings) FindScarce(
-        ReadOnlySpan<float> totals, FederationStatistics found, bool isComplete) =>
-        new ScarceWords(giving).Count(new ColumnLayout(draft), totals, found, isComplete);
+        ReadOnlySpan<float> totals, FederationStatistics found, ModelOptions model, bool isComplete) =>
+        new ScarceWords(giving).Count(new ColumnLayout(draft), totals, found, model, isComplete);
 
     /// <summary>Finds the columns whose pooled histogram has many values beyond the limit. It works under masks too.</summary>
     public Finding.ClippedValues? FindClipping(ReadOnlySpan<float> totals, Schema scaled, ModelKind kind)
@@ -47,7 +43,7 @@ internal sealed class ColumnScaling(SchemaDraft draft, IReadOnlyList<SiteTable> 
         List<string> clipped = [];
         foreach ((int field, SchemaColumn column) in scaled.Columns.Index())
         {
-            if (column.Kind == ColumnKind.Number && ClippingCheck.Matters(kind, column.Slot is not null)
+            if (column.Kind == ColumnKind.Number && draft.LacksScales && ClippingCheck.Matters(kind, column.Slot is not null)
                 && !giving.Any(table => table.Find(column.Name) is { IsBinary: true })
                 && HasHeavyTails(layout, totals.Slice(layout.HistogramOf(field), layout.Bins)))
             {

@@ -20,6 +20,9 @@ internal sealed class ColumnSums(ColumnLayout layout, TableProfile profile, int 
     /// <summary>The rows behind the profile, if people may have several; otherwise null.</summary>
     public SiteRows? Source { get; init; }
 
+    /// <summary>The profile with its extreme values, which the published figures may lack.</summary>
+    public TableProfile Exact { get; init; } = profile;
+
     /// <summary>
     /// The disclosure threshold in people. Without masks, the site says only whether a level or class reaches it. Null if the
     /// site belongs to the run's author, and so always gives its number.
@@ -36,6 +39,10 @@ internal sealed class ColumnSums(ColumnLayout layout, TableProfile profile, int 
         if (round == 1)
         {
             WritePeople(part);
+        }
+        else
+        {
+            WriteTails(sums, part);
         }
 
         if (Rows < cellMin)
@@ -110,14 +117,40 @@ internal sealed class ColumnSums(ColumnLayout layout, TableProfile profile, int 
                 continue;
             }
 
-            int rowsPerPerson = Source?.People.RowsMax ?? 1;
-            long[] counts = people.GetValueOrDefault(field.Name)
-                ?? Array.ConvertAll(Count(column, field), count => (count + rowsPerPerson - 1) / rowsPerPerson);
-            for (int i = 0; i < counts.Length; i++)
-            {
-                part[layout.PeopleOffsetOf(at) + i] = Math.Min(1, (float)LimitPeople(counts[i]) / ColumnLayout.PeopleUnit);
-            }
+            WriteCounts(part, at, people.GetValueOrDefault(field.Name) ?? Array.ConvertAll(Count(column, field), BoundPeople));
         }
+    }
+
+    /// <summary>Of a long column, only the sample counts. A site that has enough such people itself needs no total.</summary>
+    private void WriteTails(ReadOnlySpan<float> sums, Span<float> part)
+    {
+        foreach ((int at, ColumnLayout.Field field) in layout.Fields.Index().SkipLast(1))
+        {
+            if (field.Words is not null || Exact.Find(field.Name)?.Sample is not { } sorted)
+            {
+                continue;
+            }
+
+            (double centre, double unit) = layout.FrameOf(sums, at, ColumnLayout.Rounds);
+            int below = sorted.TakeWhile(value => value <= centre - (TableScale.Limit * unit)).Count();
+            int above = sorted.Reverse().TakeWhile(value => value >= centre + (TableScale.Limit * unit)).Count();
+            WriteCounts(part, at, [BoundPeople(below), BoundPeople(above)]);
+        }
+    }
+
+    private void WriteCounts(Span<float> part, int field, long[] people)
+    {
+        for (int i = 0; i < people.Length; i++)
+        {
+            part[layout.PeopleOffsetOf(field) + i] = Math.Min(1, (float)LimitPeople(people[i]) / ColumnLayout.PeopleUnit);
+        }
+    }
+
+    /// <summary>Returns the fewest people who can have so many rows.</summary>
+    private long BoundPeople(long rows)
+    {
+        int rowsPerPerson = Source?.People.RowsMax ?? 1;
+        return (rows + rowsPerPerson - 1) / rowsPerPerson;
     }
 
     private long LimitPeople(long people)

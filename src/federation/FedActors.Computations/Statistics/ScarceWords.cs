@@ -22,7 +22,7 @@ internal sealed class ScarceWords(IReadOnlyList<SiteTable> tables)
     /// <param name="isComplete">Whether the sums include every site that has described its table.</param>
     /// <exception cref="AgreementException">Fewer than two classes remain.</exception>
     public (ScarceValues? Scarce, Finding[] Findings) Count(
-        ColumnLayout layout, ReadOnlySpan<float> totals, FederationStatistics found, bool isComplete)
+        ColumnLayout layout, ReadOnlySpan<float> totals, FederationStatistics found, ModelOptions model, bool isComplete)
     {
         if (!_fit.Applies)
         {
@@ -32,13 +32,18 @@ internal sealed class ScarceWords(IReadOnlyList<SiteTable> tables)
         Schema draft = layout.Draft.Schema;
         List<ScarceValue> scarce = [];
         List<string> classesOfFew = [];
+        List<ClippedTail> tails = [];
         for (int field = 0; field < layout.Fields.Count; field++)
         {
             string? column = field < draft.Columns.Count ? draft.Columns[field].Name : null;
             if (layout.Fields[field].Words is not { } words)
             {
-                // A site reports a column as constant if only a few of its people differ.
-                scarce.AddRange(column is null || found.Columns[field].Deviation > 0 ? [] : [new ScarceValue(column)]);
+                if (column is not null)
+                {
+                    scarce.AddRange(FindConstant(column, found.Columns[field]));
+                    tails.AddRange(FindFrequentTails(column, layout.ReadPeople(totals, field)));
+                }
+
                 continue;
             }
 
@@ -54,11 +59,19 @@ internal sealed class ScarceWords(IReadOnlyList<SiteTable> tables)
             }
         }
 
-        var marks = ScarceValues.Create(_fit.PeopleMin, scarce);
+        var marks = ScarceValues.Create(_fit.PeopleMin, scarce, model.HasHiddenLayers && draft.Picture is null ? tails : null);
         long[] classes = draft.Label.IsClass ? layout.ReadPeople(totals, draft.Columns.Count) : [];
         bool isPooled = classes.Any(people => Threshold.IsFew(people, _fit.PeopleMin));
         return (marks, CheckClasses(draft.Label, marks?.ListClasses() ?? [], [.. classesOfFew], isPooled));
     }
+
+    /// <summary>A site reports a column as constant if only a few of its people differ.</summary>
+    private static ScarceValue[] FindConstant(string column, ColumnStatistics found) =>
+        found.Deviation > 0 ? [] : [new ScarceValue(column) { Number = found.Mean }];
+
+    /// <param name="people">The people below the lower limit, and those above the upper one.</param>
+    private IEnumerable<ClippedTail> FindFrequentTails(string column, long[] people) =>
+        people.Index().Where(tail => !_fit.IsScarce(tail.Item)).Select(tail => new ClippedTail(column, IsUpper: tail.Index == 1));
 
     /// <param name="ofFew">Those of the scarce classes that somebody may have.</param>
     /// <param name="isPooled">Whether the sites are known to have added their small counts.</param>

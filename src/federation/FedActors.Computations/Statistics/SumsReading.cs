@@ -48,6 +48,11 @@ internal static class SumsReading
             found["histogram"] = Counts(layout, bins, part.Slice(layout.HistogramOf(field), layout.Bins));
         }
 
+        if (layout.ReadPeople(part, field) is [var below, var above] && below + above > 0)
+        {
+            found["people beyond five deviations at least"] = new JsonObject { ["below"] = below, ["above"] = above };
+        }
+
         return found;
     }
 

@@ -181,9 +181,10 @@ internal abstract record FederationOptions
     public bool DrawsUpdates => SyntheticTraining || Model.Kind == ModelKind.None;
 
     /// <summary>
-    /// Whether the sites negotiate a schema. This requires that the sites hold the data and that the run has no complete
-    /// schema. Runs with differential privacy never negotiate, because the column sums would violate the guarantee.
+    /// Whether the sites negotiate a schema. This requires that the sites hold the data, and that the run's schema lacks
+    /// something. Runs with differential privacy never negotiate, because the column sums would violate the guarantee.
     /// </summary>
     public bool SitesAgreeOnColumns =>
-        this is { Data: { Source: DataSource.Declared, Schema: null or { IsScaled: false } }, DrawsUpdates: false, Run: { Privacy: null, Local.ExamplePrivacy: null } };
+        this is { Data.Source: DataSource.Declared, DrawsUpdates: false, Run: { Privacy: null, Local.ExamplePrivacy: null } }
+        && Data.Schema is null or { IsScaled: false } or { IsUncounted: true };
 }

@@ -96,6 +96,9 @@ internal sealed record ModelOptions
     /// <summary>Whether the model is a built-in network that libtorch trains.</summary>
     public bool IsBuiltInNetwork => Kind is ModelKind.Cnn or ModelKind.Resnet18 or ModelKind.Lstm;
 
+    /// <summary>Whether the model is built in, and can fit one input apart from its neighbours.</summary>
+    public bool HasHiddenLayers => Kind == ModelKind.Mlp || IsBuiltInNetwork;
+
     /// <summary>
     /// Whether the model is defined only by a file at the sites, in which case seed nodes must get the model's tensors from
     /// <see cref="From"/>.

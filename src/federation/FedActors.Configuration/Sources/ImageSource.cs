@@ -19,10 +19,12 @@ internal sealed class ImageSource : IExampleSource
         ?? throw new MalformedInputException("data.pictures.directory", "the setting is missing. Specify the image folder, "
             + "which has one subfolder per class, or pass it with --data.");
 
-    public SiteExamples Load(FederationOptions run, string? dataDirectory)
+    public SiteExamples Load(FederationOptions run, string? dataDirectory) =>
+        Divide(run, LabelledImages.Read(DirectoryOf(run.Data, dataDirectory), OptionsOf(run.Data), run.ThreadCount));
+
+    /// <summary>Holds out the test images, and deals the others to the sites.</summary>
+    public static SiteExamples Divide(FederationOptions run, LabelledImages data)
     {
-        ImageOptions said = OptionsOf(run.Data);
-        LabelledImages data = LabelledImages.Read(DirectoryOf(run.Data, dataDirectory), said, run.ThreadCount);
         SiteExamples divided = ExampleDivision.HoldOutAndDeal(run, data.Train, data.Test is null ? run.Data.TestShare : 0);
         return divided with
         {

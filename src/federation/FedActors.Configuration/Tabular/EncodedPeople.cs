@@ -21,11 +21,11 @@ internal sealed class EncodedPeople(Schema schema, TableRows rows, People people
         }
     }
 
-    public Span<float> Slice(int row, int start, int length) => rows.Features.AsSpan((row * _width) + start, length);
+    public ref float At(int row, int feature) => ref rows.Features[(row * _width) + feature];
 
     public long[] CountClasses() =>
         schema.Label.IsClass ? people.CountByCell(schema.Label.Classes.Count, row => rows.Examples.Labels[row]) : [];
 
     public long[] CountLevels(SchemaColumn column, int start) =>
-        people.CountByCell(column.Width, row => Slice(row, start, column.Width).IndexOf(1));
+        people.CountByCell(column.Width, row => rows.Features.AsSpan((row * _width) + start, column.Width).IndexOf(1));
 }

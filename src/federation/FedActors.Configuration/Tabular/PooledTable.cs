@@ -6,7 +6,7 @@ namespace FedActors.Configuration.Tabular;
 /// Applies the <see cref="FitThreshold"/> to a table that holds the rows of all sites, for training in rounds. It decides what
 /// the sites of a cluster decide with their descriptions and column sums.
 /// </summary>
-/// <param name="rows">The examples, with unscaled numbers.</param>
+/// <param name="rows">The examples, as the schema encodes them.</param>
 internal sealed class PooledTable(Schema schema, TableRows rows, FitThreshold fit)
 {
     private readonly EncodedPeople _encoded =
@@ -24,7 +24,7 @@ internal sealed class PooledTable(Schema schema, TableRows rows, FitThreshold fi
     /// <summary>Returns the classes that some people have, but too few.</summary>
     /// <exception cref="MalformedInputException">Fewer than two classes remain without them.</exception>
     public string[] CheckClasses(string source) =>
-        PooledClasses.Check(source, schema.Label, _encoded.CountClasses(), fit);
+        ScarceClasses.Check(source, schema.Label, _encoded.CountClasses(), fit);
 
     /// <summary>Returns the schema without the scarce words that come from rows; null if it has none.</summary>
     /// <param name="classesOfFew">The result of <see cref="CheckClasses"/>.</param>
@@ -57,7 +57,7 @@ internal sealed class PooledTable(Schema schema, TableRows rows, FitThreshold fi
         {
             foreach (int row in training)
             {
-                values[row] = _encoded.Slice(row, feature, 1)[0];
+                values[row] = _encoded.At(row, feature);
             }
 
             var own = SiteValues.Select(values, _encoded.People, training);
@@ -71,7 +71,8 @@ internal sealed class PooledTable(Schema schema, TableRows rows, FitThreshold fi
     }
 
     /// <param name="bounds">The result of <see cref="FindBounds"/>.</param>
-    public ScarceValues? FindScarce(Dictionary<int, (float Least, float Greatest)> bounds)
+    /// <param name="isScaled">Whether the rows have scaled numbers.</param>
+    public ScarceValues? FindScarce(Dictionary<int, (float Least, float Greatest)> bounds, ModelOptions model, bool isScaled)
     {
         List<ScarceValue> found =
             [.. ListScarce(schema.Label.Classes, _encoded.CountClasses()).Select(name => new ScarceValue(Word: name))];
@@ -84,11 +85,12 @@ internal sealed class PooledTable(Schema schema, TableRows rows, FitThreshold fi
             }
             else if (bounds.TryGetValue(start, out (float Least, float Greatest) rest) && rest.Least == rest.Greatest)
             {
-                found.Add(new(column.Name));
+                found.Add(new(column.Name) { Number = isScaled ? column.Mean + (rest.Least * column.Deviation) : rest.Least });
             }
         }
 
-        return ScarceValues.Create(fit.PeopleMin, found);
+        // All people are here, so no tail needs to be listed for them to count.
+        return ScarceValues.Create(fit.PeopleMin, found, model.HasHiddenLayers ? [] : null);
     }
 
     private static SchemaColumn MergeIntoOther(SchemaColumn column, string[] scarce)

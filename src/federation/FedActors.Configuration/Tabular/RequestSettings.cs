@@ -17,8 +17,8 @@ internal static class RequestSettings
 
     private static readonly SettingScope Tables = (OwnTable | SentToSites).Strictly;
 
-    private static readonly SettingScope AuthorsData =
-        Source(DataSource.Csv, DataSource.Sql, DataSource.Pictures) & SettingScope.Of(SettingPlace.Run | SettingPlace.Simulate);
+    private static readonly SettingScope AuthorsData = Source(DataSource.Csv, DataSource.Sql, DataSource.Pictures)
+        & (SettingScope.Of(SettingPlace.Run | SettingPlace.Simulate) | When("data.centres > 1", o => o.Data.Centres > 1));
 
     private static readonly SettingScope Split = Source(DataSource.Csv, DataSource.Sql, DataSource.Pictures, DataSource.Text);
 

@@ -2,7 +2,8 @@ namespace FedActors.Configuration.Tabular;
 
 /// <summary>
 /// Keeps a schema's <see cref="ScarceValues"/> out of training in rounds. The rows of a scarce class are left out. A scarce level
-/// or number trains as the column's usual value, because other features or the bias would otherwise fit its few rows.
+/// or number trains as the column's usual value, because other features or the bias would otherwise fit its few rows. The methods
+/// change the scaled features in place.
 /// </summary>
 internal sealed class ScarceRows(Schema schema, ScarceValues scarce, TableRows rows, People people)
 {
@@ -13,51 +14,58 @@ internal sealed class ScarceRows(Schema schema, ScarceValues scarce, TableRows r
     private readonly EncodedPeople _encoded = new(schema, rows, people);
 
     /// <summary>Returns for each class whether its rows are left out.</summary>
-    public bool[] FindDroppedClasses()
-    {
-        string[] listed = scarce.ListClasses();
-        return [.. schema.Label.Classes.Zip(_encoded.CountClasses(), (name, own) => listed.Contains(name) && _fit.IsScarce(own))];
-    }
+    public bool[] FindDroppedClasses() => ScarceClasses.FindDropped(schema, _encoded.CountClasses());
 
-    /// <summary>Changes the scaled features of the training rows in place.</summary>
-    public void ReplaceFeatures(int[] training)
+    /// <summary>Test rows change too, so that they are scored as the model's file predicts them.</summary>
+    /// <param name="isDense">Whether the model keeps the contract of <see cref="ScarceInput"/>.</param>
+    public void ReplaceLevels(bool isDense)
     {
-        ILookup<string?, string?> listed = scarce.Values.ToLookup(value => value.Column, value => value.Word);
-        foreach ((SchemaColumn column, int start) in _encoded.ListColumns().Where(each => listed.Contains(each.Column.Name)))
+        foreach ((int level, int? standIn) in ScarceInput.List(schema))
         {
-            if (column.HasCategories)
+            if (standIn is not { } usual)
             {
-                ReplaceLevels(column, start, [.. listed[column.Name]], training);
+                continue;
             }
-            else
+
+            bool HasLevel(int row) => _encoded.At(row, level) == 1;
+            bool isScarceHere = _fit.IsScarce(people.Count(HasLevel));
+            foreach (int row in Enumerable.Range(0, rows.Examples.Count).Where(HasLevel))
             {
-                ReplaceNumbers(column, start, training);
+                _encoded.At(row, usual) = isScarceHere || isDense ? 1 : 0;
+                _encoded.At(row, level) = isScarceHere ? 0 : 1;
             }
         }
     }
 
-    private void ReplaceLevels(SchemaColumn column, int start, HashSet<string?> listed, int[] training)
+    public void ReplaceNumbers(int[] training)
     {
-        long[] own = _encoded.CountLevels(column, start);
-        bool[] isScarce = [.. column.Categories.Select((name, level) => listed.Contains(name) && _fit.IsScarce(own[level]))];
-        int usual = Enumerable.Range(0, column.Width)
-            .MaxBy(level => (!isScarce[level], column.Categories[level] == column.FillCategory));
-        foreach (int row in training)
+        ILookup<string?, ScarceValue> listed = scarce.Values.ToLookup(value => value.Column);
+        foreach ((SchemaColumn column, int feature) in _encoded.ListColumns().Where(each => !each.Column.HasCategories))
         {
-            Span<float> flags = _encoded.Slice(row, start, column.Width);
-            if (flags.IndexOf(1) is >= 0 and var level && isScarce[level])
+            if (listed[column.Name].FirstOrDefault() is { } constant && training is not [])
             {
-                flags[level] = 0;
-                flags[usual] = 1;
+                ReplaceExceptions(column, feature, constant.Number, training);
+            }
+
+            if (column.Limit is not { } limit || scarce.FrequentTails is not { } frequent)
+            {
+                continue;
+            }
+
+            foreach (ClippedTail tail in ((ClippedTail[])[new(column.Name), new(column.Name, IsUpper: true)]).Except(frequent))
+            {
+                CapTail(feature, tail.IsUpper ? 1 : -1, (float)limit, training);
             }
         }
     }
 
-    private void ReplaceNumbers(SchemaColumn column, int feature, int[] training)
+    /// <param name="number">The usual number; null to take the median of these rows.</param>
+    private void ReplaceExceptions(SchemaColumn column, int feature, double? number, int[] training)
     {
-        double number = column.FillNumber ?? column.Mean, usual = (number - column.Mean) / column.Deviation;
-        double tolerance = Tolerance * Math.Max(1, Math.Abs(number)) / column.Deviation;
-        bool Differs(int row) => Math.Abs(_encoded.Slice(row, feature, 1)[0] - usual) > tolerance;
+        double usual = (number - column.Mean) / column.Deviation
+            ?? training.Select(row => _encoded.At(row, feature)).Order().ElementAt(training.Length / 2);
+        double tolerance = Tolerance * Math.Max(1, Math.Abs(number ?? column.Mean)) / column.Deviation;
+        bool Differs(int row) => Math.Abs(_encoded.At(row, feature) - usual) > tolerance;
         if (!_fit.IsScarce(people.Count(Differs)))
         {
             return;
@@ -65,7 +73,33 @@ internal sealed class ScarceRows(Schema schema, ScarceValues scarce, TableRows r
 
         foreach (int row in training.Where(Differs))
         {
-            _encoded.Slice(row, feature, 1)[0] = (float)usual;
+            _encoded.At(row, feature) = (float)usual;
+        }
+    }
+
+    /// <summary>
+    /// Clipping gives all extreme numbers one input, which a network can learn like a flag. If few people have that input, they
+    /// train with the most extreme number of the others.
+    /// </summary>
+    private void CapTail(int feature, int sign, float limit, int[] training)
+    {
+        List<int> clipped = [];
+        float rest = 0;
+        foreach (int row in training)
+        {
+            float value = sign * _encoded.At(row, feature);
+            if (value >= limit)
+            {
+                clipped.Add(row);
+                continue;
+            }
+
+            rest = Math.Max(rest, value);
+        }
+
+        if (_fit.IsScarce(clipped.DistinctBy(row => people[row]).Count()))
+        {
+            clipped.ForEach(row => _encoded.At(row, feature) = sign * rest);
         }
     }
 }

@@ -46,7 +46,8 @@ internal sealed class TableSource : IExampleSource
         }
 
         TableRows rows = isFitted ? table.ReadRaw(schema) : table.Read(schema);
-        PooledTable? pooled = isFitted && fit.Applies ? new PooledTable(schema, rows, fit) : null;
+        bool isNew = isFitted || options is { Data.AgreedSchema: null, Model.From: null };
+        PooledTable? pooled = isNew && fit.Applies ? new PooledTable(schema, rows, fit) : null;
 
         // With example-privacy, noise protects what is fitted, and no exact count may decide which rows train.
         bool isPrivate = options.Run.Local.ExamplePrivacy is not null;
@@ -72,10 +73,14 @@ internal sealed class TableSource : IExampleSource
         }
 
         int[] training = [.. trained.SelectMany(held => held).Order()];
+        Dictionary<int, (float, float)>? bounds = pooled?.FindBounds(training);
+        if (pooled is not null && !isPrivate)
+        {
+            schema = schema with { Scarce = pooled.FindScarce(bounds!, options.Model, isScaled: !isFitted) };
+        }
+
         if (isFitted)
         {
-            Dictionary<int, (float, float)>? bounds = pooled?.FindBounds(training);
-            schema = pooled is null || isPrivate ? schema : schema with { Scarce = pooled.FindScarce(bounds!) };
             bool isOwn = options.Model.IsKnownToSites;
             (schema, rows) = TableScale.Fit(
                 isOwn ? AddSlots(schema, table) : schema, rows, training, csv.Standardise, unitesVectors: isOwn, bounds);
@@ -86,7 +91,8 @@ internal sealed class TableSource : IExampleSource
             People people = EncodedPeople.FindGroups(rows);
             people = fit.Applies ? fit.SelectPeople(people, rows.Examples.Count) : people;
             var hidden = new ScarceRows(schema, scarce, rows, people);
-            hidden.ReplaceFeatures(training);
+            hidden.ReplaceLevels(isDense: !options.Model.IsOfProcess);
+            hidden.ReplaceNumbers(training);
             bool[] isDropped = hidden.FindDroppedClasses();
             int[] Keep(int[] held) => isDropped is [] ? held : Array.FindAll(held, row => !isDropped[rows.Examples.Labels[row]]);
             (trained, kept, test) = (Array.ConvertAll(trained, Keep), Array.ConvertAll(kept, Keep), Keep(test));
@@ -114,7 +120,7 @@ internal sealed class TableSource : IExampleSource
             SeriesColumn = selected.SeriesColumn,
             Warnings = selected.Warnings,
             ClippedColumns = clipped,
-            ScarceClasses = [.. classesOfFew.Select(name => ReportScarce(schema, name, fit)).Distinct()],
+            ScarceClasses = ScarceClasses.Report(schema.Label, classesOfFew, fit),
             CopiedTables = options.Data.Split == SplitKind.Shared && selected.TestsOnCopies
                 ? [Path.GetFileName(table.Profile.Source)]
                 : [],
@@ -148,11 +154,6 @@ internal sealed class TableSource : IExampleSource
     private static FitThreshold ChooseThreshold(FederationOptions options, SiteRows rows) => options.Data.HoldsAllSites
         ? FitThreshold.ForAuthor(options.Data.CellMin, rows.People.All, rows.People.RowsMax)
         : new FitThreshold(PeopleMin: 1);
-
-    /// <summary>The model's file repeats a finding, so it names only a class that the schema lists.</summary>
-    private static Finding ReportScarce(Schema schema, string name, FitThreshold fit) => schema.Label.Classes.Contains(name)
-        ? new Finding.ScarceClass(schema.Label.Name, name, fit.PeopleMin)
-        : new Finding.ScarceClass(schema.Label.Name, Class: null, fit.PeopleMin);
 
     private static Schema AddSlots(Schema schema, Table table) => schema with
     {

@@ -14,7 +14,8 @@ internal static class FirstModel
 
         if (!model.IsBuiltInNetwork)
         {
-            return Create(options, ModelSpecs.Of(model, inputs.Features, Math.Max(1, inputs.Classes), inputs.Classes > 0));
+            ModelSpec spec = ModelSpecs.Of(model, inputs.Features, Math.Max(1, inputs.Classes), inputs.Classes > 0);
+            return Create(options, spec, options.Data.SchemaInForce);
         }
 
         PictureShape? picture = PictureShape.Of(inputs.Picture ?? []);
@@ -22,8 +23,8 @@ internal static class FirstModel
         return FindGiven(model, drawn.Shape) ?? drawn;
     }
 
-    public static ModelVector Create(FederationOptions options, ModelSpec spec) =>
-        FindGiven(options.Model, spec.Shape) ?? spec.Initialise(options.Seed);
+    public static ModelVector Create(FederationOptions options, ModelSpec spec, Schema? schema) =>
+        FindGiven(options.Model, spec.Shape) ?? ScarceWeights.Clear(spec, spec.Initialise(options.Seed), schema);
 
     /// <summary>Creates the vector of <c>model.kind = none</c>.</summary>
     public static ModelVector CreateFlat(ModelOptions model) => new(ModelShape.Flat(model.Parameters));

@@ -38,12 +38,11 @@ internal sealed record LabelledImages(ExampleSet Train, ExampleSet? Test, IReadO
     }
 
     /// <summary>
-    /// Returns the number of images in each class that <see cref="Look"/> finds, or null if the classes come from settings or a
-    /// public data set.
+    /// Returns the number of images in each class that <see cref="Look"/> finds, or null for a public data set.
     /// </summary>
     public static IReadOnlyList<long>? CountByClass(string directory, ImageOptions options)
     {
-        if (options.Classes.Count > 0 || CifarFiles.Find(directory) is not null)
+        if (CifarFiles.Find(directory) is not null)
         {
             return null;
         }

@@ -34,6 +34,9 @@ internal abstract record SourceOptions
 
     public Schema? AgreedSchema { get; init; }
 
+    /// <summary>The <see cref="Schema"/> if the sites only add what is scarce to it; otherwise null.</summary>
+    public Schema? StatedSchema => Schema is { IsUncounted: true } stated ? stated with { IsUncounted = false } : null;
+
     /// <summary>Whether sites may add classes to those that <see cref="Schema"/> lists.</summary>
     public bool HasOpenClasses { get; init; }
 
@@ -60,8 +63,11 @@ internal abstract record SourceOptions
     /// <summary>Whether the run asks for a numeric label, whatever the sites' data would give.</summary>
     public abstract bool IsRegression { get; }
 
-    /// <summary>Whether one process reads the examples of all sites for a model. This property is not a setting.</summary>
-    public bool HoldsAllSites { get; init; }
+    /// <summary>
+    /// Whether one process reads the examples of all sites for a model, as each does that divides them among several sites. This
+    /// property is not a setting.
+    /// </summary>
+    public bool HoldsAllSites { get => field || Centres > 1; init; }
 
     /// <summary>The fraction of the examples that is held out for testing.</summary>
     public abstract double TestShare { get; }

@@ -32,6 +32,12 @@ internal sealed record Schema
     public ScarceValues? Scarce { get; init; }
 
     /// <summary>
+    /// Whether a run file has stated this schema in full, and the sites have yet to count the people behind its parts. The
+    /// settings reader sets it for a new run.
+    /// </summary>
+    public bool IsUncounted { get; init; }
+
+    /// <summary>
     /// If the schema has grown, the feature of the run's first schema that encoded each feature's value; otherwise null. It is
     /// not serialised.
     /// </summary>

@@ -35,13 +35,15 @@ internal static class SchemaGrowth
             return [.. Enumerable.Range(0, grown.FeatureCount)];
         }
 
+        var standIns = ScarceInput.List(earlier).ToDictionary(input => input.Feature, input => input.Usual);
         List<int> sources = [];
         int first = 0;
         foreach ((SchemaColumn before, SchemaColumn after) in earlier.Columns.Zip(grown.Columns))
         {
-            int substitute = Math.Max(0, before.Categories.ToList().IndexOf(before.OtherCategory ?? before.FillCategory ?? ""));
+            int substitute =
+                first + Math.Max(0, before.Categories.ToList().IndexOf(before.OtherCategory ?? before.FillCategory ?? ""));
             sources.AddRange(Enumerable.Range(first, before.Width));
-            sources.AddRange(Enumerable.Repeat(first + substitute, after.Width - before.Width));
+            sources.AddRange(Enumerable.Repeat(standIns.GetValueOrDefault(substitute) ?? substitute, after.Width - before.Width));
             first += before.Width;
         }
 

@@ -28,12 +28,15 @@ internal sealed record SchemaText(string Label)
 
     public ScarceValues? Scarce { get; init; }
 
+    public bool Uncounted { get; init; }
+
     public static SchemaText Of(Schema schema) => new(schema.Label.Name)
     {
         Columns = schema.Picture is null ? [.. schema.Columns.Select(SchemaColumnText.Of)] : null,
         Picture = schema.Picture?.ToArray(),
         Derived = schema.Derived,
         Scarce = schema.Scarce,
+        Uncounted = schema.IsUncounted,
         Classes = schema.Label.IsClass ? schema.Label.Classes : null,
         YesNo = schema.Label.IsYesNo,
         Mean = schema.Label.Mean,
@@ -53,6 +56,7 @@ internal sealed record SchemaText(string Label)
         Ignored = Ignored ?? [],
         Derived = Derived,
         Scarce = Scarce,
+        IsUncounted = Uncounted,
         MissingWords = MissingWords ?? [],
     };
 }

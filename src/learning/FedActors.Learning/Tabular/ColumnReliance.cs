@@ -30,7 +30,7 @@ internal sealed record ColumnReliance(IReadOnlyList<(string Name, double Share)>
             return null;
         }
 
-        using var scorer = new Scorer(model);
+        using var scorer = new Scorer(model.ResolveScarceLevels());
         return Resample(schema, model.Spec.Shape.Dimension, model.AnswerCount, (rows, scores) => scorer.Score(rows, scores));
     }
 

@@ -17,7 +17,7 @@ internal sealed record LinearTerm(string Name, IReadOnlyList<double> Coefficient
             return null;
         }
 
-        double[][] rows = Rows(model, schema.Label);
+        double[][] rows = Rows(model.ResolveScarceLevels(), schema.Label);
         double[] intercept = [.. rows.Select(row => row[^1])];
         List<LinearTerm> terms = [new("(Intercept)", intercept)];
         for (int index = 0, first = 0; index < schema.Columns.Count; first += schema.Columns[index++].Width)

@@ -7,7 +7,8 @@ internal static class NetworkModel
     public static TableModel Load(TrainedModel model)
     {
         Schema schema = model.Card.Schema ?? throw new ArgumentException("The model has no schema.", nameof(model));
-        return new(model.Card, new ScaledFeatures(schema), [new DenseLayers(model)], model.Link) { Ranges = ListRanges(schema) };
+        var layers = new DenseLayers(model.ResolveScarceLevels());
+        return new(model.Card, new ScaledFeatures(schema), [layers], model.Link) { Ranges = ListRanges(schema) };
     }
 
     /// <summary>Wraps a network that other code runs. It can be neither explained nor exported.</summary>

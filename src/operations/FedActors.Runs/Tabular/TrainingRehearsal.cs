@@ -116,7 +116,7 @@ internal sealed class TrainingRehearsal
 
         if (described is [])
         {
-            _warnings.Add(ColumnAgreement.ExplainPositions(Accepting.Select(Name)));
+            _warnings.AddRange(_run.Data.StatedSchema is null ? [ColumnAgreement.ExplainPositions(Accepting.Select(Name))] : []);
             return null;
         }
 
@@ -143,15 +143,16 @@ internal sealed class TrainingRehearsal
     /// <summary>A resumed run keeps the schema with which it began.</summary>
     private RunBrief UseGivenSchema() => new(_run.Name, RunStage.Train)
     {
-        Schema = _run.Data.SchemaInForce, IsUnscaled = ColumnScaling.LacksScales(_run.Data.AgreedSchema),
+        Schema = _run.Data.SchemaInForce is { } schema ? schema with { IsUncounted = false } : null,
+        IsUnscaled = ColumnScaling.LacksScales(_run, _run.Data.AgreedSchema),
     };
 
     /// <param name="agreement">Gains what the sums show.</param>
     private RunBrief Scale(ref ColumnAgreement agreement)
     {
         SchemaDraft draft = agreement.Draft;
-        var brief = new RunBrief(_run.Name, RunStage.Train) { Schema = draft.Schema };
-        if (draft.Schema.Picture is not null)
+        var brief = new RunBrief(_run.Name, RunStage.Train) { Schema = draft.SettleWithoutSums() };
+        if (!draft.NeedsSums)
         {
             return brief;
         }
@@ -159,19 +160,20 @@ internal sealed class TrainingRehearsal
         SiteRun[] giving = [.. Accepting.Where(TableRelease.GivesSums)];
         if (ColumnScaling.ValidateCount(_run.Run, giving.Length) is { } warning)
         {
-            _warnings.Add(warning);
+            _warnings.AddRange(draft.LacksScales ? [warning] : []);
             SiteTable[] described = [.. Accepting.Select(part => TableRelease.Describe(part)).OfType<SiteTable>()];
             agreement = Report(agreement, new ScarceWords(described).CheckUncounted(draft.Schema));
-            return brief with { Schema = ColumnScaling.RemoveScales(draft), IsUnscaled = true };
+            return brief with { IsUnscaled = draft.LacksScales };
         }
 
         AddingTrainer[] sums = [.. giving.Select(part => Ask(part, draft.Schema, () => TableRelease.SumColumns(part, draft)))];
         var scaling = new ColumnScaling(draft, [.. giving.Select(part => TableRelease.Describe(part)!)]);
         float[] totals = AddingTrainer.AddUp(sums);
         FederationStatistics found = scaling.Read(totals);
-        (ScarceValues? scarce, Finding[] findings) = scaling.FindScarce(totals, found, giving.Length == Accepting.Length);
+        (ScarceValues? scarce, Finding[] findings) =
+            scaling.FindScarce(totals, found, _run.Model, isComplete: giving.Length == Accepting.Length);
         agreement = Report(agreement, findings);
-        Schema scaled = found.UniteVectors(found.Complete(draft.Schema), _run.Model) with { Scarce = scarce };
+        Schema scaled = draft.Settle(found.UniteVectors(found.Complete(draft.Schema), _run.Model), scarce);
         if (scaling.FindClipping(totals, scaled, _run.Model.Kind) is { } clipping)
         {
             agreement = agreement with { Checks = agreement.Checks.Add(clipping) };

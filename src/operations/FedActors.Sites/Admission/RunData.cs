@@ -59,6 +59,9 @@ internal sealed class RunData : IDisposable
     /// <summary>See <see cref="LabelledImages.CountByClass"/>.</summary>
     public IReadOnlyList<long>? PicturesByClass { get; private init; }
 
+    /// <summary>Whether settings list the classes of the images.</summary>
+    public bool StatesClasses { get; private init; }
+
     /// <summary>
     /// Whether the node reads its data using the run's schema. A data set that is partitioned across nodes needs no schema,
     /// because all nodes read it in the same way.
@@ -101,6 +104,7 @@ internal sealed class RunData : IDisposable
         {
             Pictures = LabelledImages.Look(directory, wanted),
             PicturesByClass = LabelledImages.CountByClass(directory, wanted),
+            StatesClasses = wanted.Classes is not [],
             HasGreyPictures = ImageFolder.MayStayGrey(directory, wanted),
         };
     }

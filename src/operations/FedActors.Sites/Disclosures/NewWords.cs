@@ -6,7 +6,8 @@ internal static class NewWords
     /// <summary>Returns the words that reach the disclosure threshold and that the schema lacks.</summary>
     public static WordOffer Find(Schema schema, SiteRun part) => part.Data switch
     {
-        { Pictures: { } pictures } data => Compare(schema, SiteTable.Of(pictures, data.PicturesByClass, part.Rules.CellMin),
+        { Pictures: { } pictures } data => Compare(
+            schema, SiteTable.Of(pictures, data.PicturesByClass, data.StatesClasses, part.Rules.CellMin),
             _ => part.Options.Federation.Data.Pictures.Classes),
         { Rows: { } rows } => Compare(schema, new OwnValues(part, SiteTable.Of(rows, part.Rules.CellMin)).Withhold(),
             column => SchemaFit.ValuesOf(rows.Table.Options, column)),
@@ -21,10 +22,11 @@ internal static class NewWords
             return new WordOffer([]);
         }
 
-        if (!run.AgreesOnColumns || part.Rules.ExampleBudget is not null)
+        bool isStated = !run.AgreesOnColumns || run.Schema is { IsUncounted: true };
+        if (isStated || part.Rules.ExampleBudget is not null)
         {
             // Declared words do not come from rows. A table with an unknown class discloses that much by declining the run.
-            return new WordOffer([.. found.NewWords.Where(word => word.IsDeclared && !run.AgreesOnColumns)])
+            return new WordOffer([.. found.NewWords.Where(word => word.IsDeclared && isStated)])
             {
                 HasUndeclaredClass =
                     part.Data!.Rows is not null && found.NewWords.Any(word => word is { Column: null, IsDeclared: false }),

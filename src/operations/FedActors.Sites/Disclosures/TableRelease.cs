@@ -52,7 +52,13 @@ internal static class TableRelease
             };
         }
 
-        return DescribeForRounds(part, withSums) is { } described ? described with { SitesMin = FindSitesMin(part) } : null;
+        if (DescribeForRounds(part, withSums) is not { } described)
+        {
+            return null;
+        }
+
+        described = part.Description?.Schema is { IsUncounted: true } stated ? StatedNames.Keep(described, stated) : described;
+        return described with { SitesMin = FindSitesMin(part) };
     }
 
     /// <exception cref="MalformedInputException">The label has too many values to be described as classes.</exception>
@@ -65,8 +71,8 @@ internal static class TableRelease
     }
 
     /// <summary>An open site below its threshold adds zeros. A node must not, because zeros hide nothing under masks.</summary>
-    public static bool GivesSums(SiteRun part) => part.Data?.Rows is { } rows
-        && (part.IsOpen || rows.Table.Profile.Rows >= part.Rules.RowsMin)
+    public static bool GivesSums(SiteRun part) => (part.Data?.Rows?.Table.Profile.Rows ?? part.Data?.PicturesByClass?.Sum()) is { } rows
+        && (part.IsOpen || rows >= part.Rules.RowsMin)
         && part.Description is not { AgreesOnColumns: false } && part.Rules.ExampleBudget is null
         && part.Rules.Policy?.PrivacyRequired is null or PrivacyUnit.None
         && part.Rules.Metrics.Allows(SiteMetrics.Columns | SiteMetrics.ColumnSums);
@@ -77,23 +83,36 @@ internal static class TableRelease
     public static AddingTrainer SumColumns(SiteRun part, SchemaDraft agreed, Action<JsonObject>? filled = null)
     {
         SchemaDraft draft = agreed with { Schema = LocalSchema.Of(agreed.Schema, part) };
-        (SiteRows rows, int cellMin) = (part.Data!.Rows!, part.Rules.RowsMin);
-        Table table = rows.Table.By(draft.Schema, isReadNext: false);
-
-        // A site that would be unable to train with this schema must not influence the column scaling of the other sites.
-        table.RequireFits(draft.Schema);
-        TableProfile profile = table.ProfileBy(draft.Schema);
-        if (cellMin > 1 && part.Ledgers is { } ledgers)
-        {
-            profile = ledgers.Rows(part.Options).Steady(rows.Fingerprints, profile);
-        }
-
+        (SiteRows? rows, int cellMin) = (part.Data!.Rows, part.Rules.RowsMin);
+        TableProfile exact = rows is null ? ProfileImages(part.Data, draft.Schema) : ProfileRows(rows, draft.Schema);
+        TableProfile profile = cellMin > 1 && rows is not null && part.Ledgers is { } ledgers
+            ? ledgers.Rows(part.Options).Steady(rows.Fingerprints, exact)
+            : exact;
         var layout = new ColumnLayout(draft);
         var sums = new ColumnSums(layout, profile, cellMin, part.Description?.Protection.IsMasked == true)
         {
-            Source = rows, PeopleMin = part.IsOpen ? null : part.Rules.CellMin,
+            Source = rows, Exact = exact, PeopleMin = part.IsOpen ? null : part.Rules.CellMin,
         };
         return SumsRun.PartOf(layout, sums, filled);
+    }
+
+    private static TableProfile ProfileRows(SiteRows rows, Schema schema)
+    {
+        Table table = rows.Table.By(schema, isReadNext: false);
+
+        // A site that would be unable to train with this schema must not influence the column scaling of the other sites.
+        table.RequireFits(schema);
+        return table.ProfileBy(schema);
+    }
+
+    /// <summary>Images are counted like a table that has only the label.</summary>
+    private static TableProfile ProfileImages(RunData data, Schema schema)
+    {
+        CategoryCount[] classes =
+            [.. data.Pictures!.Label.Classes.Zip(data.PicturesByClass!, (name, images) => new CategoryCount(name, images))];
+        long all = classes.Sum(each => each.Count);
+        var label = new ColumnProfile(schema.Label.Name, ColumnKind.Category) { Present = all, Missing = 0, Categories = classes };
+        return new() { Source = "the images", Rows = all, Columns = [label] };
     }
 
     private static SiteTable? DescribeForRounds(SiteRun part, bool withSums)
@@ -106,7 +125,10 @@ internal static class TableRelease
 
         if (part.Data is { Pictures: { } pictures } data)
         {
-            return SiteTable.Of(pictures, data.PicturesByClass, rules.CellMin) with { IsGrey = data.HasGreyPictures };
+            return SiteTable.Of(pictures, data.PicturesByClass, data.StatesClasses, rules.CellMin) with
+            {
+                IsGrey = data.HasGreyPictures, GivesSums = withSums && GivesSums(part),
+            };
         }
 
         if (part.Data?.Rows is not { } rows)
