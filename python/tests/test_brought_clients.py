@@ -158,7 +158,8 @@ class BroughtClientTests(InFolder):
     def test_the_server_side_scores_each_round_and_gets_the_result(self) -> None:
         self.serve()
         self.write_app(SERVER % -1)
-        self.assertRegex(self.start("whole", "--model", "app"), "4 of 4 rounds.* the app's server: half 2, the model of round 4")
+        output = self.start("whole", "--model", "app")
+        self.assertRegex(output, r"4 of 4 rounds.* the app's server: half 2(\.0000)?, the model of round 4")
         saved = {"arrays": [[4], [7]], "scores": [0, 0.5, 1, 1.5, 2], "losses": [0, 1, 2, 3]}
         self.assertEqual(saved, read_saved())
 
@@ -173,7 +174,7 @@ class BroughtClientTests(InFolder):
         self.assertIn("Unlike Flower", self.init("--model", "app"))
         output = command("up", "first", "--exit-when-run-ends")
         self.assertIn("2 of 2 rounds committed", output)
-        self.assertIn("the app's server: loss 2, round 2, the model of round 2", output)
+        self.assertRegex(output, r"the app's server: loss 2(\.0000)?, round 2, the model of round 2")
 
     @needs("flwr")
     def test_an_app_that_averages_no_model_is_told_what_does_its_job(self) -> None:

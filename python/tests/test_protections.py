@@ -26,12 +26,18 @@ HE_JOB = "from nvflare.app_opt.pt.recipes.fedavg_he import FedAvgRecipeWithHE\nF
 OLDER_APP = """
 import flwr, numpy
 from flwr.client import ClientApp, NumPyClient
-from flwr.client.dpfedavg_numpy_client import DPFedAvgNumPyClient
 from flwr.client.mod import *
-from flwr.common.differential_privacy import add_gaussian_noise_inplace
 from flwr.server import LegacyContext, ServerApp, ServerConfig
 from flwr.server.strategy import *
 from flwr.server.workflow import *
+try:
+    from flwr.compat.client.dpfedavg_numpy_client import DPFedAvgNumPyClient
+except ImportError:
+    from flwr.client.dpfedavg_numpy_client import DPFedAvgNumPyClient
+try:
+    from flwr.supercore.differential_privacy import add_gaussian_noise_inplace
+except ImportError:
+    from flwr.common.differential_privacy import add_gaussian_noise_inplace
 
 class Site(NumPyClient):
     def fit(self, arrays, config):
