@@ -124,7 +124,9 @@ class FlowerDemandTests(unittest.TestCase):
         self.moved = modules["flwr.moved"] = ModuleType("moved")
         for name in ("add_gaussian_noise_inplace", *names.CLIPPING_FUNCTIONS):
             self.define(f"def {name}(): ...")
-        patch = mock.patch.dict(sys.modules, modules)
+        # Another test may have loaded the real Flower.
+        others = {name: module for name, module in sys.modules.items() if not name.startswith("flwr.")}
+        patch = mock.patch.dict(sys.modules, {**others, **modules}, clear=True)
         patch.start()
         self.addCleanup(patch.stop)
 
