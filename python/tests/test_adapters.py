@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import inspect
 import json
 import os
 import sys
@@ -182,4 +183,16 @@ class AdapterTests(InFolder):
     @needs("flwr")
     def test_fractional_flower_weights_give_the_weighted_mean(self) -> None:
         self.write_app(MESSAGE_APP, "trainer.weight-scale = 100", 'serverapp = "client:server"')
+        self.assert_mean(0.25 * 1 + 0.75 * 3)
+
+    @needs("flwr")
+    def test_a_flower_app_that_stops_its_own_rounds_is_refused(self) -> None:
+        from flwr.serverapp.strategy import Strategy
+
+        if "should_stop" not in inspect.signature(Strategy.start).parameters:
+            self.skipTest("This flwr has no should_stop.")
+        parts = "trainer.weight-scale = 100", 'serverapp = "client:server"'
+        self.write_app(MESSAGE_APP.replace("grid=grid", "grid=grid, should_stop=lambda *_: True"), *parts)
+        self.assertRegex(attempt("run", "run.conf").stderr, r"passes should_stop to .*run\.rounds")
+        self.write_app(MESSAGE_APP.replace("grid=grid", "grid=grid, should_stop=None, timeout=5"), *parts)
         self.assert_mean(0.25 * 1 + 0.75 * 3)

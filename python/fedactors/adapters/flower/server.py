@@ -13,7 +13,7 @@ from typing import Any, Callable, Iterator
 
 from ... import _session as session
 from ..._frameworks import optional_module
-from .._errors import OtherWorkflow, not_carried_over
+from .._errors import AdapterError, OtherWorkflow, not_carried_over
 from .library import find
 from .reachable import calls_later, named_later
 from .server_demands import privacy_wrappers
@@ -153,6 +153,11 @@ def run_server(server_app: Any, context: Any, run_rounds: Callable[[Plan], Any])
             bound = signature.bind(*arguments, **options)
             bound.apply_defaults()
             given = {**bound.arguments.get("kwargs", {}), **bound.arguments}
+            if given.get("should_stop") is not None:
+                raise AdapterError(
+                    "the server app passes should_stop to its strategy, but FedActors runs the rounds and cannot call it. Remove "
+                    "the argument, and end the run with run.rounds, run.patience or privacy.epsilon"
+                )
             if not strategy_class.__module__.startswith("flwr."):
                 not_carried_over(f"{strategy_class.__name__}.start", "FedActors runs the rounds")
             return run_rounds(Plan(arguments[0], False, given.get("num_rounds"), given, replaced=[original]))
