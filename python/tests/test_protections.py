@@ -89,6 +89,27 @@ class Noisy(FedAvg):
         add_gaussian_noise_inplace([], 1.0)
 strategy = Noisy(initial_parameters=strategy.initial_parameters)
 """
+ACCOUNTED = """import flwr.supercore.privacy_accounting as p
+    from flwr.supercore.privacy_accounting.rdp_accountant import RdpAccountant
+    config = p.PrivacyConfig(1e-6, 4, p.NeighboringRelation.ADD_OR_REMOVE_ONE, p.SamplingMethod.NO_AMPLIFICATION, max_epsilon=5)
+    accountant = RdpAccountant(config)
+    accountant.compose(p.GaussianPrivacyEvent(2.0, 4, 4)) if %s else None
+    DifferentialPrivacy%sFixedClipping(FedAvg(), 2.0, 1.0, 4, accountant=accountant).start(grid, first)
+"""
+LATE_IMPORT = """
+import numpy
+from flwr.client import ClientApp, NumPyClient
+from flwr.common import ndarrays_to_parameters
+from flwr.server import ServerApp
+from flwr.server.strategy import FedAvg
+
+def make(context):
+    from %s.dpfedavg_numpy_client import DPFedAvgNumPyClient
+    return DPFedAvgNumPyClient(NumPyClient()).to_client()
+
+client = ClientApp(make)
+server = ServerApp(strategy=FedAvg(initial_parameters=ndarrays_to_parameters([numpy.zeros(3, "float32")])))
+"""
 ADAPTIVE = "strategy, mods = DifferentialPrivacyClientSideAdaptiveClipping(plain(), %s), [adaptiveclipping_mod]"
 
 
@@ -268,3 +289,20 @@ class FlowerProtectionTests(ProtectionCase):
         self.assertIn("unknown strength", self.refusal())
         self.write_app(MESSAGE_APP % ("LocalDpMod(9, 1, 1, 0.1)", f"FedAvg().start(grid, first) if first else {start}"))
         self.assertEqual(3, len({2, self.trained(), self.trained()}))
+
+    def test_the_budget_of_a_real_accountant_ends_the_run(self) -> None:
+        if None in (optional_module("flwr.supercore.privacy_accounting"), optional_module("dp_accounting")):
+            self.skipTest("This Python has no accountant for Flower.")
+        for mods, side in ("", "ServerSide"), ("fixedclipping_mod", "ClientSide"):
+            self.write_app(MESSAGE_APP % (mods, ACCOUNTED % (False, side)))
+            self.configure(f"run.rounds = 30, {self.advice('run.rounds = 30')}")
+            done = attempt("run", "run.conf", "--out", side)
+            self.assertRegex(done.stdout, r"delta 1E-6 has been used, .* above the limit of 5 \(budget-spent")
+            self.assertIn("not carried over: the account", done.stdout + done.stderr)
+        self.write_app(MESSAGE_APP % ("", ACCOUNTED % (True, "ServerSide")))
+        self.assertIn("partly spent", self.refusal())
+
+    def test_a_protection_that_is_imported_inside_a_function_is_found(self) -> None:
+        module = "flwr.compat.client" if optional_module("flwr.compat.client.dpfedavg_numpy_client") else "flwr.client"
+        self.write_app(LATE_IMPORT % module)
+        self.assertIn("DPFedAvgNumPyClient asks for clipping", self.refusal())

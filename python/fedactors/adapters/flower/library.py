@@ -9,8 +9,8 @@ from typing import Any
 
 # Modules that `import flwr` does not load in every release. No release has all of them.
 _MODULES = """
-client.dpfedavg_numpy_client client.mod clientapp.mod common.differential_privacy common.dp server.strategy server.workflow
-serverapp.strategy supercore.differential_privacy supercore.privacy_accounting
+client.dpfedavg_numpy_client client.mod clientapp.mod common.differential_privacy common.dp compat.client.dpfedavg_numpy_client
+compat.common.dp server.strategy server.workflow serverapp.strategy supercore.differential_privacy supercore.privacy_accounting
 """
 
 

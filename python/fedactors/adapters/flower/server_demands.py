@@ -6,6 +6,7 @@ import math
 from typing import Any, Iterator, Sequence
 
 from .._demands import CLIPPING, MASKS, NOISE, Budget, Clipping, Demand, Masks, Noise, Unmatched
+from .._errors import not_carried_over
 from . import names
 from .library import find
 from .unknown import unknown_protections
@@ -57,6 +58,10 @@ def release_accountants(objects: Sequence[Any]) -> None:
     """Leaves accounting to the run. A wrapper's accountant is never charged here, and would reject the placeholder nodes."""
     for wrapper in _accounted(objects):
         wrapper.accountant = None
+        not_carried_over(
+            "the account of the server app's accountant",
+            "It omits this run's rounds, so read the spent budget in the run's summary or with fedactors status",
+        )
 
 
 def release_adaptive_bounds(objects: Sequence[Any]) -> None:
