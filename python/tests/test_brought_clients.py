@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import json
+import re
 import socket
 import subprocess
 import sys
@@ -81,6 +82,42 @@ from flwr.client import NumPyClient
 class app(NumPyClient):
     def fit(self, arrays, config):
         return [arrays[0] + 1], 9, {}
+"""
+# Softmax regression at three sites of unequal size. As a script, it runs Flower's own FedAvg and saves the model.
+WHOLE_APP = """
+import json, types, numpy
+from flwr.app import ArrayRecord, Context, Message, MetricRecord, RecordDict
+from flwr.clientapp import ClientApp
+from flwr.serverapp import ServerApp
+from flwr.serverapp.strategy import FedAvg
+
+client, app = ClientApp(), ServerApp()
+
+@client.train()
+def train(message, context):
+    site, (w,) = context.node_config["partition-id"], message.content["arrays"].to_numpy_ndarrays()
+    x = numpy.random.default_rng(site).normal(site / 3, 1, ((100, 350, 1200)[site], 300)).astype("float32")
+    y = numpy.eye(5, dtype="float32")[x[:, :5].argmax(1)]
+    for _ in range(10):
+        odds = numpy.exp(x @ w)
+        w = w - 0.02 * x.T @ (odds / odds.sum(1, keepdims=True) - y) / len(x)
+    return Message(RecordDict({"arrays": ArrayRecord([w]), "metrics": MetricRecord({"num-examples": len(x)})}), reply_to=message)
+
+@app.main()
+def main(grid, context):
+    first = ArrayRecord([numpy.zeros((300, 5), "float32")])
+    result = FedAvg(fraction_evaluate=0).start(grid=grid, initial_arrays=first, num_rounds=5)
+    with open("saved.json", "w") as file:
+        json.dump(result.arrays.to_numpy_ndarrays()[0].ravel().tolist(), file)
+
+if __name__ == "__main__":
+    from fedactors.adapters.flower.server import adopt_identity
+
+    def deliver(messages, timeout):
+        return [client(m, Context(1, 2, {"partition-id": m.metadata.dst_node_id - 2}, RecordDict(), {})) for m in messages]
+
+    adopt_identity()
+    main(types.SimpleNamespace(get_node_ids=lambda: [2, 3, 4], send_and_receive=deliver), None)
 """
 PROJECT = """
 [tool.flwr.app.components]
@@ -175,6 +212,20 @@ class BroughtClientTests(InFolder):
         output = command("up", "first", "--exit-when-run-ends")
         self.assertIn("2 of 2 rounds committed", output)
         self.assertRegex(output, r"the app's server: loss 2(\.0000)?, round 2, the model of round 2")
+
+    @needs("flwr")
+    def test_the_default_masks_give_the_model_of_flowers_own_strategy(self) -> None:
+        self.write_app(WHOLE_APP, "from server import client as app")
+        subprocess.run([sys.executable, "app/server.py"], check=True, capture_output=True)
+        self.init("--model", "app", "west")
+        command("up", "first", "--exit-when-run-ends")
+
+        theirs, ours = (json.loads(Path(folder, "saved.json").read_text()) for folder in (".", "app"))
+        self.assertGreater(max(theirs), 0.1)
+        self.assertLess(max(abs(a - b) for a, b in zip(theirs, ours, strict=True)), 1e-5)
+        for site in "north", "south", "west":
+            log = command("site", "log", "--kit", f"first/kits/{site}")
+            self.assertEqual(5, len(re.findall(r"\(update, round \d, \d+ bytes, masked,", log)), log)
 
     @needs("flwr")
     def test_an_app_that_averages_no_model_is_told_what_does_its_job(self) -> None:
