@@ -228,6 +228,16 @@ class BroughtClientTests(InFolder):
             self.assertEqual(5, len(re.findall(r"\(update, round \d, \d+ bytes, masked,", log)), log)
 
     @needs("flwr")
+    def test_the_server_side_warns_that_its_accountant_omits_the_run(self) -> None:
+        wrapper = "from flwr.serverapp.strategy import DifferentialPrivacyServerSideFixedClipping as Private\n"
+        wrapper += "private = Private(FedAvg(), 1, 1, 2)\nprivate.accountant = object()\napp = ServerApp()"
+        self.write_app((SERVER % -1).replace("app = ServerApp()", wrapper).replace("FedAvg().start", "private.start"))
+        self.init("--model", "app", "--set", "trainer.waived-protections=[noise, clipping]")
+        done = attempt("up", "first", "--exit-when-run-ends")
+        self.assertIn("4 of 4 rounds committed", done.stdout)
+        self.assertIn("not carried over: the account", done.stdout + done.stderr)
+
+    @needs("flwr")
     def test_an_app_that_averages_no_model_is_told_what_does_its_job(self) -> None:
         Path("app").mkdir()
         Path("app/lifelines.py").touch()

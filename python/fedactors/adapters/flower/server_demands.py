@@ -56,8 +56,13 @@ def noise_functions() -> tuple[Any, ...]:
 
 def release_accountants(objects: Sequence[Any]) -> None:
     """Leaves accounting to the run. A wrapper's accountant is never charged here, and would reject the placeholder nodes."""
+    tell_of_accountants(objects)
     for wrapper in _accounted(objects):
         wrapper.accountant = None
+
+
+def tell_of_accountants(objects: Sequence[Any]) -> None:
+    if _accounted(objects):
         not_carried_over(
             "the account of the server app's accountant",
             "It omits this run's rounds, so read the spent budget in the run's summary or with fedactors status",

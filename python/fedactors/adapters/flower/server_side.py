@@ -20,7 +20,9 @@ from .._errors import AdapterError
 from .._results import numbers_of
 from .messages import Messages, record_of
 from .project import Project, flattened
+from .reachable import reachable
 from .server import Plan, adopt_identity, context_of, run_server, stop_polling
+from .server_demands import tell_of_accountants
 
 
 class ServerSide:
@@ -45,6 +47,8 @@ class ServerSide:
             raise AdapterError("the server app starts a second strategy, which is not carried over. Start another run for it")
         self._has_trained = True
         stop_polling()
+        # The code after training may print or save what the accountant has spent.
+        tell_of_accountants(reachable([plan.strategy]))
         self._answer(rounds=plan.rounds, evaluates=plan.evaluates)
         first = Messages(plan).first_arrays()
         for line in sys.stdin:
