@@ -154,6 +154,6 @@ public sealed class CodeClusterTests : IDisposable
     {
         _cluster.Ask("model", "export", "--run", run, "--to", _cluster.PathOf($"{run}-last.safetensors"));
         byte[] model = File.ReadAllBytes(_cluster.PathOf($"{run}-last.safetensors"));
-        return MathF.Round(BitConverter.ToSingle(model.AsSpan()[^4..]), digits: 3);
+        return MathF.Round(BitConverter.ToSingle(model.AsSpan()[^4..]), digits: 5);
     }
 }

@@ -54,6 +54,27 @@ public sealed class RingChoiceTests
         Assert.Equal(bits, ring!.Parts.Single().Bits);
     }
 
+    [Theory]
+    [InlineData(0, 64), InlineData(1, 64), InlineData(100, 48)]
+    public void Sites_that_count_later_get_the_bits_that_their_weights_need(long lastWeight, int bits)
+    {
+        RoundPlan plan = Begun(Masked(3)).Plan;
+        RunDriver earlier = Begun(Masked(3) with { Encryption = null });
+        Array.ForEach(earlier.Cohort, site => earlier.Delivers(site));
+        RoundRecord last = earlier.Closed().Effects.OfType<RoundEffect.Commit>().Single().Record;
+        plan = plan with
+        {
+            Slots = [.. plan.Slots.Select(slot => slot with { ExamplesMax = UpdateNote.ExamplesOpen })],
+            Guide = lastWeight == 0 ? null : last with { Accepted = [.. last.Accepted.Select(each => each with { Weight = lastWeight })] },
+        };
+        ModelShape shape = ModelShape.Of(("w", [8]), ("variance", [8])).WithBuffers(name => name != "w");
+
+        RingLayout ring = RingPlanner.Plan(shape, plan, plan.Masked!.Setting.Encoding with { WeightMax = 1 << 24 })!;
+
+        Assert.Equal(bits, ring.Parts[0].Bits);
+        Assert.All(ring.Parts, part => Assert.InRange(part.Step / (3 * Math.Max(1, lastWeight)), 0, 1e-6));
+    }
+
     [Fact]
     public void An_older_node_is_named_as_the_cause_of_the_fixed_ring()
     {

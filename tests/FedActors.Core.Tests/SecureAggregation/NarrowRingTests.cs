@@ -125,7 +125,7 @@ public sealed class NarrowRingTests
 
     private static RingPart PartOf(Random random, int sites)
     {
-        int bits = ((int[])[8, 10, 16, 32, 48, 64])[random.Next(6)];
+        int bits = ((int[])[8, 10, 16, 32, 48, 64, 80])[random.Next(7)];
         return RingPart.Of(random.Next(bits < 32 ? 1024 : 30, 20_000), bits, Math.ScaleB(8 * sites, 1 - bits));
     }
 

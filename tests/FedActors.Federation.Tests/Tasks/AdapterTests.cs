@@ -23,17 +23,17 @@ public sealed class AdapterTests : IDisposable
     public void Dispose() => Directory.Delete(_directory, recursive: true);
 
     [Theory]
-    [InlineData("flower", 1e-5)]
-    [InlineData("numpy-client", 1e-5)]
-    [InlineData("nvflare", 2e-5)] // The masks' rounding error is divided by the weights, which here are 1 to 3 steps.
-    public void A_client_gives_the_model_and_the_metrics_of_FedAvg_by_hand(string client, double tolerance)
+    [InlineData("flower")]
+    [InlineData("numpy-client")]
+    [InlineData("nvflare")]
+    public void A_client_gives_the_model_and_the_metrics_of_FedAvg_by_hand(string client)
     {
         Outcome outcome = Run(AdaptedApps.Named(client));
 
         ModelVector model = outcome.Models.Find(outcome.End.Model)!;
         Assert.Equal(AdaptedApps.Arrays, model.Shape.Tensors.Count);
         Assert.All(model.Shape.Tensors, tensor => Assert.All(
-            model[tensor].ToArray(), value => Assert.Equal(AdaptedApps.Expected(tensor.Name, Sites, Rounds), value, tolerance)));
+            model[tensor].ToArray(), value => Assert.Equal(AdaptedApps.Expected(tensor.Name, Sites, Rounds), value, 1e-5)));
         IReadOnlyDictionary<string, double> metrics = outcome.Log.Rows[^1].NamedMetrics!;
         double last = AdaptedApps.Expected("11", Sites, Rounds);
         Assert.Equal(AdaptedApps.Mean(Sites, site => Math.Pow(last - site, 2)), metrics["distance"], 1e-4);

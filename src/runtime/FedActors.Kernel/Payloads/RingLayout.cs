@@ -45,7 +45,7 @@ internal sealed record RingLayout(IReadOnlyList<RingPart> Parts)
 
 /// <summary>Consecutive values of an update that share a width and a step.</summary>
 /// <param name="Bits">
-/// 8, 10 or 16 for a narrow part, whose rotated values share words. 32, 48 or 64 for a wide part, whose sum cannot wrap.
+/// 8, 10 or 16 for a narrow part, whose rotated values share words. 32, 48, 64 or 80 for a wide part, whose sum cannot wrap.
 /// </param>
 /// <param name="Scale">Four times the binary logarithm of <see cref="Step"/>.</param>
 internal readonly record struct RingPart(int Length, int Bits, int Scale)
@@ -56,7 +56,7 @@ internal readonly record struct RingPart(int Length, int Bits, int Scale)
     public const int ScaleMax = 4 * 64;
 
     /// <summary>Only buffers get this width, because they may exceed the bound on a parameter's change.</summary>
-    public const int BufferBits = 64;
+    public const int BufferBits = 80;
 
     public const float BufferMax = 1L << 34;
 
@@ -88,8 +88,8 @@ internal readonly record struct RingPart(int Length, int Bits, int Scale)
         return part;
     }
 
-    public string? Validate() => (IsNarrow ? Length >= BlockMin : Length > 0 && Bits is 32 or 48 or BufferBits)
+    public string? Validate() => (IsNarrow ? Length >= BlockMin : Length > 0 && Bits is 32 or 48 or 64 or BufferBits)
         && Math.Abs(Scale) <= ScaleMax ? null
         : $"A part of the ring has {Length} values of {Bits} bits and a step of 2^{Scale / 4}. The step must be from 2^-64 to "
-            + $"2^64, and the width 32, 48 or 64 bits, or 8, 10 or 16 bits for at least {BlockMin} values.";
+            + $"2^64, and the width 32, 48, 64 or 80 bits, or 8, 10 or 16 bits for at least {BlockMin} values.";
 }

@@ -132,7 +132,7 @@ public sealed record SecAggSetting
 
     // The maximum number of values in an update. The limit leaves room in the vector for the clip flag, the metrics and the
     // weight.
-    private int DimensionMax => (ModelShape.DimensionMax / (Encoding.ElementLength / sizeof(float))) - 1_000_000;
+    internal int DimensionMax => (ModelShape.DimensionMax / (Encoding.ElementLength / sizeof(float))) - 1_000_000;
 
     public int SumLength => checked(Packing.CiphersFor(Elements) * PaillierPublicKey.CipherLengthOf(KeyBits));
 

@@ -1,3 +1,4 @@
+using System.Numerics;
 using System.Numerics.Tensors;
 using System.Runtime.Intrinsics;
 using System.Security.Cryptography;
@@ -42,9 +43,15 @@ internal static class RingPacker
             random.Apply(MemoryMarshal.AsBytes(dither.AsSpan(0, block.Padded)), chunk++, SecAggOptions.RingBits, false);
             Span<int> own = words.Slice(block.Word, block.Words);
             double factor = weight / block.Part.Step;
+            if (block.Part.Bits == RingPart.BufferBits)
+            {
+                PackWide<Int128>(values, factor, dither, block.Part.Digits, own);
+                continue;
+            }
+
             if (!block.Part.IsNarrow)
             {
-                PackWide(values, factor, dither, block.Part.Digits, own);
+                PackWide<long>(values, factor, dither, block.Part.Digits, own);
                 continue;
             }
 
@@ -97,18 +104,20 @@ internal static class RingPacker
         }
     }
 
-    private static void PackWide(ReadOnlySpan<float> values, double factor, ushort[] dither, int digits, Span<int> words)
+    private static void PackWide<T>(ReadOnlySpan<float> values, double factor, ushort[] dither, int digits, Span<int> words)
+        where T : IBinaryInteger<T>
     {
         for (int i = 0, word = 0; i < values.Length; i++)
         {
-            long rest = (long)Math.Floor((values[i] * factor) + (dither[i] * DitherUnit));
+            T rest = T.CreateTruncating(Math.Floor((values[i] * factor) + (dither[i] * DitherUnit)));
             for (int digit = 1; digit < digits; digit++)
             {
-                words[word++] = (short)rest;
-                rest = (rest - (short)rest) >> 16;
+                short low = short.CreateTruncating(rest);
+                words[word++] = low;
+                rest = (rest - T.CreateTruncating(low)) >> 16;
             }
 
-            words[word++] = (int)rest;
+            words[word++] = int.CreateTruncating(rest);
         }
     }
 }

@@ -23,6 +23,9 @@ internal static class RingPlanner
     // A smaller sum gives no scale.
     private const double SpreadMin = 1e-12;
 
+    // The coarsest step of a wide mean, as a share of the bound on a value. It is that of 32 bits if all weights are known.
+    private const double WideStepMax = 1.0 / (1L << 31);
+
     private static readonly int[] Widths = [8, 10, 16];
 
     public static bool CanBeNarrow(RingPart part) => part is { Length: >= RingPart.BlockMin, Bits: not RingPart.BufferBits };
@@ -62,14 +65,12 @@ internal static class RingPlanner
     private static List<RingPart> Wide(ModelShape shape, RoundPlan plan, RingEncoding bounds)
     {
         double weight = plan.Slots.Sum(slot => Math.Clamp(slot.ExamplesMax, 1, bounds.WeightMax));
-
-        // A site that counts its rows later announces a loose bound, which costs precision. A small model can afford more.
-        bool isFine = shape.Dimension < RingPart.BlockMax || plan.Slots.Any(slot => slot.ExamplesMax == UpdateNote.ExamplesOpen);
+        int valueBits = ChooseWideBits(shape, plan, weight);
         List<RingPart> parts = [];
         bool isShared = false;
         foreach (TensorShape tensor in shape.Tensors.Where(tensor => tensor.Length > 0))
         {
-            int bits = tensor.IsBuffer ? RingPart.BufferBits : isFine ? 48 : 32;
+            int bits = tensor.IsBuffer ? RingPart.BufferBits : valueBits;
             double largest = weight * (tensor.IsBuffer ? RingPart.BufferMax : bounds.ValueMax);
             bool shares = tensor.IsBuffer || tensor.Length < RingPart.BlockMin;
             if (shares && isShared && parts[^1].Bits == bits)
@@ -86,6 +87,25 @@ internal static class RingPlanner
         }
 
         return parts;
+    }
+
+    /// <summary>
+    /// A site that counts its rows later announces a loose bound. The step must suit that bound, but the mean divides the rounding
+    /// error only by the true weights, which can be 1.
+    /// </summary>
+    private static int ChooseWideBits(ModelShape shape, RoundPlan plan, double weightMax)
+    {
+        if (plan.Slots.All(slot => slot.ExamplesMax != UpdateNote.ExamplesOpen))
+        {
+            // A small model can afford more.
+            return shape.Dimension < RingPart.BlockMax ? 48 : 32;
+        }
+
+        Dictionary<ClientId, long> last = plan.Guide?.Accepted.ToDictionary(update => update.Client, update => update.Weight) ?? [];
+        long expected = plan.Slots.Sum(slot => last.GetValueOrDefault(slot.Client, 1));
+        bool isTooCoarse = Math.ScaleB(weightMax / expected, 1 - 48) > WideStepMax;
+        bool fits = new RingPart(shape.Dimension, Bits: 64, Scale: 0).Words <= plan.Masked!.Setting.DimensionMax;
+        return isTooCoarse && fits ? 64 : 48;
     }
 
     /// <summary>Takes the fewest bits that give both the span and the precision.</summary>

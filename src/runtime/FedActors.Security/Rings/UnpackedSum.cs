@@ -1,3 +1,4 @@
+using System.Numerics;
 using System.Numerics.Tensors;
 
 namespace FedActors.Security.Rings;
@@ -66,9 +67,13 @@ internal sealed class UnpackedSum : IClosedSum
             TensorPrimitives.ConvertTruncating<int, float>(units, rotated);
             TurnBack(rotated, block, values);
         }
+        else if (block.Part.Bits == RingPart.BufferBits)
+        {
+            UnpackWide<Int128>(own, block.Part, values);
+        }
         else
         {
-            UnpackWide(own, block.Part, values);
+            UnpackWide<long>(own, block.Part, values);
         }
 
         return Reductions.NormSquared(values);
@@ -102,18 +107,19 @@ internal sealed class UnpackedSum : IClosedSum
         TensorPrimitives.Multiply(units[..values.Length], (float)(block.Part.Step / units.Length), values);
     }
 
-    private static void UnpackWide(ReadOnlySpan<int> words, RingPart part, Span<float> values)
+    private static void UnpackWide<T>(ReadOnlySpan<int> words, RingPart part, Span<float> values)
+        where T : IBinaryInteger<T>
     {
         (int digits, double step) = (part.Digits, part.Step);
         for (int i = 0, word = 0; i < values.Length; i++)
         {
-            long sum = 0;
+            T sum = T.Zero;
             for (int digit = 0; digit < digits; digit++)
             {
-                sum += (long)words[word++] << (16 * digit);
+                sum += T.CreateTruncating(words[word++]) << (16 * digit);
             }
 
-            values[i] = (float)(sum * step);
+            values[i] = (float)(double.CreateTruncating(sum) * step);
         }
     }
 }
