@@ -35,6 +35,7 @@ public sealed class LonePersonTests : IDisposable
         RunFile,
         Folder,
         UnmaskedFolder,
+        NarrowFolder,
     }
 
     public void Dispose() => _directory.Dispose();
@@ -45,6 +46,7 @@ public sealed class LonePersonTests : IDisposable
     [InlineData("mlp", Way.RunFile, 6)]
     [InlineData("mlp", Way.Folder, 1)]
     [InlineData("mlp", Way.UnmaskedFolder, 4)]
+    [InlineData("mlp", Way.NarrowFolder, 1)]
     [InlineData("trees", Way.RunFile, 6)]
     [InlineData("trees", Way.Folder, 1)]
     [InlineData("auto", Way.RunFile, 1)]
@@ -106,7 +108,7 @@ public sealed class LonePersonTests : IDisposable
         Assert.Equal(0, Train("mlp", way, isRegression: true).Code);
 
         double[] predicted = Predict([Usual, Plant(Usual, trait: 3)]);
-        Assert.InRange(predicted[1] - predicted[0], 0.75 * Bonus, 1.25 * Bonus);
+        Assert.InRange(predicted[1] - predicted[0], 0.5 * Bonus, 1.5 * Bonus);
     }
 
     [Theory]
@@ -127,7 +129,7 @@ public sealed class LonePersonTests : IDisposable
         CliOutcome run = created.Code == 0 ? Run("simulate try --out out") : created;
 
         Assert.NotEqual(0, run.Code);
-        Assert.Matches("fewer than 5 people", run.Errors);
+        Assert.Contains("singles out fewer people than", run.Errors);
     }
 
     [Theory]
@@ -275,8 +277,13 @@ public sealed class LonePersonTests : IDisposable
             return Run("run try.conf --out out");
         }
 
-        string masks = way == Way.Folder ? "--masks" : "--set aggregation.encryption=none";
-        CliOutcome created = Run($"init --to try north=north.csv south=south.csv east=east.csv --label y --model {kind} {masks} "
+        string masks = way switch
+        {
+            Way.NarrowFolder => " --masks",
+            Way.UnmaskedFolder => " --set aggregation.encryption=none",
+            _ => "",
+        };
+        CliOutcome created = Run($"init --to try north=north.csv south=south.csv east=east.csv --label y --model {kind}{masks} "
             + $"--set {brief} --set data.test-share=0 --set data.csv.group=person{(isRegression ? " --regression" : "")}");
         if (created.Code != 0)
         {

@@ -1,5 +1,11 @@
+using FedActors.Configuration.Options;
 using FedActors.Configuration.Tabular;
+using FedActors.Data.Schemas;
+using FedActors.Learning.Datasets;
+using FedActors.Learning.Kernels;
 using FedActors.Learning.Models;
+using FedActors.Learning.Predictions;
+using FedActors.Learning.Tables;
 
 namespace FedActors.Federation.Tests.Tasks;
 

@@ -20,8 +20,8 @@ internal sealed class ColumnSums(ColumnLayout layout, TableProfile profile, int 
     /// <summary>The rows behind the profile, if people may have several; otherwise null.</summary>
     public SiteRows? Source { get; init; }
 
-    /// <summary>The profile with its extreme values, which the published figures may lack.</summary>
-    public TableProfile Exact { get; init; } = profile;
+    /// <summary>The profile with its extreme values, if the published figures may lack them.</summary>
+    public TableProfile? Exact { get; init; }
 
     /// <summary>
     /// The disclosure threshold in people. Without masks, the site says only whether a level or class reaches it. Null if the
@@ -126,7 +126,7 @@ internal sealed class ColumnSums(ColumnLayout layout, TableProfile profile, int 
     {
         foreach ((int at, ColumnLayout.Field field) in layout.Fields.Index().SkipLast(1))
         {
-            if (field.Words is not null || Exact.Find(field.Name)?.Sample is not { } sorted)
+            if (field.Words is not null || (Exact ?? profile).Find(field.Name)?.Sample is not { } sorted)
             {
                 continue;
             }
