@@ -19,7 +19,7 @@ public sealed class LonePersonTests : IDisposable
           { name = shift, kind = category, values = [day, night], missing = day }
           { name = height, kind = number, mean = 170, deviation = 12, missing = 170 }
           { name = twin, kind = number, mean = 0.01, deviation = 0.1 }
-          { name = bill, kind = number, mean = 50, deviation = 30, limit = 5 }
+          { name = bill, kind = number, mean = 50, deviation = 30 }
         ] }
         """;
 

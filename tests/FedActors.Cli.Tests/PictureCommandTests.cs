@@ -59,8 +59,8 @@ public sealed class PictureCommandTests : IDisposable
                 Copy("cornflower", $"{name}-{site}/cornflower", Enumerable.Range(6 * first, 6));
             }
 
-            CliOutcome created = CliProcess.Run(_directory.Path,
-                $"init --to {name} a={name}-a b={name}-b --model softmax --set {setting}=[cornflower,poppy] --set run.rounds=2".Split(' '));
+            string init = $"init --to {name} a={name}-a b={name}-b --model softmax --set {setting}=[cornflower,poppy]";
+            CliOutcome created = CliProcess.Run(_directory.Path, [.. init.Split(' '), "--set", "run.rounds=2"]);
             Assert.True(created.Code == 0, created.Errors);
             return CliProcess.Run(_directory.Path, "simulate", name);
         }

@@ -119,7 +119,7 @@ internal static class Catalogue
         new("masked-sites", "a site's time for the masks of a study, with up to 300 sites", CohortMasksBench.RunLargeCohorts),
         new("quality-cnn", "the default CNN with four classes at each site, compared with PyTorch", QualityBench.Cnn),
         new("quality-up", "a table of 1,500 rows from up to the model", UpBench.Run) { StartsOtherClone = true },
-        new("quality-release", "the loss and time of default runs on real processes, compared with another clone", ReleaseBench.Run)
+        new("quality-release", "the loss and time of default runs with up, compared with another clone", ReleaseBench.Run)
         {
             StartsOtherClone = true,
         },

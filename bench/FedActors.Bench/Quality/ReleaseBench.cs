@@ -30,8 +30,8 @@ internal static class ReleaseBench
             foreach (int seed in QualityBench.Seeds(report))
             {
                 string folder = peer.Write(task, seed);
-                pairs.AddRange(Families.Select(family => new Pair(
-                    family, task.Name, Train(clone: null, peer, task, folder, family), Train(other, peer, task, folder, family))));
+                Result Measure(string? clone, string family) => Train(clone, peer, task, folder, family);
+                pairs.AddRange(Families.Select(each => new Pair(each, task.Name, Measure(null, each), Measure(other, each))));
                 report.Progress($"{task.Name}, seed {seed}: {List(pairs.TakeLast(Families.Length))}");
             }
         }
@@ -51,8 +51,8 @@ internal static class ReleaseBench
 
         report.Ours($"{family.Key}: loss over the other clone, mean", family.Average(pair => pair.LossRatio), "times",
             atMost: 1.01, note: $"{family.Count()} runs");
-        report.Ours($"{family.Key}: time over the other clone, mean", family.Average(pair => pair.Own.Seconds / pair.Other.Seconds),
-            "times", atMost: 1.25);
+        report.Ours($"{family.Key}: time over the other clone, mean",
+            family.Average(pair => pair.Own.Seconds / pair.Other.Seconds), "times", atMost: 1.25);
     }
 
     private static Result Train(string? clone, QualityPeer peer, QualityTask task, string folder, string family)

@@ -62,10 +62,11 @@ public sealed class RingChoiceTests
         RunDriver earlier = Begun(Masked(3) with { Encryption = null });
         Array.ForEach(earlier.Cohort, site => earlier.Delivers(site));
         RoundRecord last = earlier.Closed().Effects.OfType<RoundEffect.Commit>().Single().Record;
+        last = last with { Accepted = [.. last.Accepted.Select(each => each with { Weight = lastWeight })] };
         plan = plan with
         {
             Slots = [.. plan.Slots.Select(slot => slot with { ExamplesMax = UpdateNote.ExamplesOpen })],
-            Guide = lastWeight == 0 ? null : last with { Accepted = [.. last.Accepted.Select(each => each with { Weight = lastWeight })] },
+            Guide = lastWeight == 0 ? null : last,
         };
         ModelShape shape = ModelShape.Of(("w", [8]), ("variance", [8])).WithBuffers(name => name != "w");
 

@@ -34,7 +34,8 @@ internal sealed record SchemaDraft(Schema Schema, long RowsUnit)
     /// <summary>Returns the schema to train with after the sums.</summary>
     public Schema Settle(Schema scaled, ScarceValues? scarce) => (Stated ?? scaled) with { Scarce = scarce };
 
-    /// <summary>Returns the schema to train with if there are no sums. The orders of magnitude serve only to encode those.</summary>
+    /// <summary>Returns the schema to train with if there are no sums, which alone need the magnitudes.</summary>
     public Schema SettleWithoutSums() => Settle(
-        Schema with { Columns = [.. Schema.Columns.Select(column => column with { Mean = 0, Deviation = 1 })] }, ScarceWithoutSums);
+        Schema with { Columns = [.. Schema.Columns.Select(column => column with { Mean = 0, Deviation = 1 })] },
+        ScarceWithoutSums);
 }

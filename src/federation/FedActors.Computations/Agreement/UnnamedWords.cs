@@ -22,11 +22,12 @@ internal static class UnnamedWords
         return schema with { Scarce = ScarceValues.Create(fit.PeopleMin, [.. classes, .. levels]) };
     }
 
-    /// <summary>Returns the scarce values of a marked schema if no column sums follow. Each site then counts for itself.</summary>
+    /// <summary>Returns the scarce values of a marked schema if no sums follow. Each site then counts for itself.</summary>
     public static ScarceValues? AddNumbers(Schema marked, IReadOnlyList<SiteTable> tables, ModelOptions model)
     {
         FitThreshold fit = FindThreshold(tables);
-        ScarceValue[] numbers = [.. marked.Columns.Where(column => !column.HasCategories).Select(each => new ScarceValue(each.Name))];
+        ScarceValue[] numbers =
+            [.. marked.Columns.Where(column => !column.HasCategories).Select(each => new ScarceValue(each.Name))];
         return fit.Applies && numbers is not []
             ? ScarceValues.Create(fit.PeopleMin, [.. marked.Scarce?.Values ?? [], .. numbers], model.HasHiddenLayers ? [] : null)
             : marked.Scarce;

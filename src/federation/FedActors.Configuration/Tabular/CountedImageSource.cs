@@ -45,6 +45,7 @@ internal sealed class CountedImageSource : IExampleSource
         bool[] isDropped = ScarceClasses.FindDropped(images.Schema with { Scarce = scarce }, counts);
         ExampleSet Keep(ExampleSet all) =>
             all.Subset([.. Enumerable.Range(0, all.Count).Where(image => !isDropped[all.Labels[image]])]);
-        return ImageSource.Divide(run, images with { Train = Keep(images.Train), Test = images.Test is { } own ? Keep(own) : null });
+        ExampleSet? tested = images.Test is { } own ? Keep(own) : null;
+        return ImageSource.Divide(run, images with { Train = Keep(images.Train), Test = tested });
     }
 }

@@ -47,14 +47,15 @@ internal sealed class ScarceRows(Schema schema, ScarceValues scarce, TableRows r
                 ReplaceExceptions(column, feature, constant.Number, training);
             }
 
-            if (column.Limit is not { } limit || scarce.FrequentTails is not { } frequent)
+            if (scarce.FrequentTails is not { } frequent)
             {
                 continue;
             }
 
+            (double centre, double limit) = column.Limit is { } clipping ? (0, clipping) : MeasureLimit(feature, training);
             foreach (ClippedTail tail in ((ClippedTail[])[new(column.Name), new(column.Name, IsUpper: true)]).Except(frequent))
             {
-                CapTail(feature, tail.IsUpper ? 1 : -1, (float)limit, training);
+                CapTail(feature, centre, tail.IsUpper ? 1 : -1, (float)limit, training);
             }
         }
     }
@@ -77,17 +78,30 @@ internal sealed class ScarceRows(Schema schema, ScarceValues scarce, TableRows r
         }
     }
 
-    /// <summary>
-    /// Clipping gives all extreme numbers one input, which a network can learn like a flag. If few people have that input, they
-    /// train with the most extreme number of the others.
-    /// </summary>
-    private void CapTail(int feature, int sign, float limit, int[] training)
+    /// <summary>Returns where these rows would be clipped, because a stated or raw scale says nothing of their spread.</summary>
+    private (double Centre, double Limit) MeasureLimit(int feature, int[] training)
     {
-        List<int> clipped = [];
-        float rest = 0;
+        var spread = default(RunningMoments);
         foreach (int row in training)
         {
-            float value = sign * _encoded.At(row, feature);
+            spread.Add(_encoded.At(row, feature));
+        }
+
+        (double mean, double squares) = spread.Moments();
+        return (mean, squares > 0 ? TableScale.Limit * Math.Sqrt(squares / training.Length) : double.PositiveInfinity);
+    }
+
+    /// <summary>
+    /// A network can learn the numbers at or beyond a limit like a flag. If few people have them, they train with the most
+    /// extreme number of the others.
+    /// </summary>
+    private void CapTail(int feature, double centre, int sign, float limit, int[] training)
+    {
+        List<int> clipped = [];
+        double rest = 0;
+        foreach (int row in training)
+        {
+            double value = sign * (_encoded.At(row, feature) - centre);
             if (value >= limit)
             {
                 clipped.Add(row);
@@ -99,7 +113,7 @@ internal sealed class ScarceRows(Schema schema, ScarceValues scarce, TableRows r
 
         if (_fit.IsScarce(clipped.DistinctBy(row => people[row]).Count()))
         {
-            clipped.ForEach(row => _encoded.At(row, feature) = sign * rest);
+            clipped.ForEach(row => _encoded.At(row, feature) = (float)(centre + (sign * rest)));
         }
     }
 }

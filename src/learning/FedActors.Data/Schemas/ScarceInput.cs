@@ -1,8 +1,8 @@
 namespace FedActors.Data.Schemas;
 
 /// <summary>
-/// A feature that a schema lists as scarce. In a built-in model, its weights begin at zero, and those of a level are the difference
-/// from the usual level. The feature therefore changes no prediction until a site with enough of its people has trained it.
+/// A feature that a schema lists as scarce. In a built-in model, its weights begin at zero, and those of a level are the
+/// difference from the usual level. It therefore changes no prediction until a site with enough of its people has trained it.
 /// </summary>
 /// <param name="Usual">The feature of the level that stands in for it; null for a number.</param>
 internal readonly record struct ScarceInput(int Feature, int? Usual)

@@ -13,7 +13,8 @@ internal sealed record ScarceValues(int PeopleMin, IReadOnlyList<ScarceValue> Va
     public IReadOnlyList<ClippedTail>? FrequentTails { get; init; }
 
     /// <summary>Returns null if nothing is scarce, so that the schema omits the list.</summary>
-    public static ScarceValues? Create(int peopleMin, IReadOnlyList<ScarceValue> values, IReadOnlyList<ClippedTail>? tails = null) =>
+    public static ScarceValues? Create(
+        int peopleMin, IReadOnlyList<ScarceValue> values, IReadOnlyList<ClippedTail>? tails = null) =>
         values is [] && tails is null ? null : new(peopleMin, values) { FrequentTails = tails };
 
     public string[] ListClasses() =>

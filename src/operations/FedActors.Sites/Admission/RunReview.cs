@@ -368,12 +368,11 @@ internal sealed class RunReview(SiteContext site, string lane, ILogger log, Code
         RowHistory history = site.Ledgers.Rows(options);
         if (forgotten is not null && people >= cellMin)
         {
-            if (people < forgotten.PeopleHeldBack + cellMin)
+            selected = [.. selected.Except(forgotten.Choose(selected, history.Owners))];
+            if (history.Owners.Count(selected, cellMin) < cellMin)
             {
                 return RefuseBesideForgotten(filter);
             }
-
-            selected = [.. selected.Except(forgotten.Choose(selected, history.Owners))];
         }
 
         RowHistory.RowClaim? Claim(ulong[] rows) => data.Study is { } study
@@ -415,7 +414,7 @@ internal sealed class RunReview(SiteContext site, string lane, ILogger log, Code
     private static RunRefusal RefuseBesideForgotten(string? filter)
     {
         const string Cause = "has lost its record of earlier runs, and has too few rows to keep this run apart from those. "
-            + "Restore the node's state, or use a project with close-questions = record";
+            + "Add rows, or use a project with close-questions = record";
         return new(DeclineCause.Policy, filter is null ? $"it {Cause}" : FilterRefused, $"this site {Cause}");
     }
 

@@ -38,8 +38,8 @@ internal sealed class RunRows(RecognisedRows rows, RowChanges changes)
         {
             yield return $"this site has answered run {SafeText.Line(_lostRun)}, but the node's state has no record of it: the "
                 + "state was lost, or restored from an older backup. The node takes part, but from now on holds back a few rows "
-                + "to keep its answers apart from the forgotten ones, and counts no row as unseen by their models. If a newer backup "
-                + "exists, restore it";
+                + "to keep its answers apart from the forgotten ones, and counts no row as unseen by their models. A backup "
+                + "cannot end that, because it lacks this run. A project with close-questions = record gets exact answers";
         }
 
         if (rows.IsUnrecognised)

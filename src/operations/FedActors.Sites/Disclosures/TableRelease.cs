@@ -71,7 +71,8 @@ internal static class TableRelease
     }
 
     /// <summary>An open site below its threshold adds zeros. A node must not, because zeros hide nothing under masks.</summary>
-    public static bool GivesSums(SiteRun part) => (part.Data?.Rows?.Table.Profile.Rows ?? part.Data?.PicturesByClass?.Sum()) is { } rows
+    public static bool GivesSums(SiteRun part) =>
+        (part.Data?.Rows?.Table.Profile.Rows ?? part.Data?.PicturesByClass?.Sum()) is { } rows
         && (part.IsOpen || rows >= part.Rules.RowsMin)
         && part.Description is not { AgreesOnColumns: false } && part.Rules.ExampleBudget is null
         && part.Rules.Policy?.PrivacyRequired is null or PrivacyUnit.None
@@ -111,7 +112,10 @@ internal static class TableRelease
         CategoryCount[] classes =
             [.. data.Pictures!.Label.Classes.Zip(data.PicturesByClass!, (name, images) => new CategoryCount(name, images))];
         long all = classes.Sum(each => each.Count);
-        var label = new ColumnProfile(schema.Label.Name, ColumnKind.Category) { Present = all, Missing = 0, Categories = classes };
+        var label = new ColumnProfile(schema.Label.Name, ColumnKind.Category)
+        {
+            Present = all, Missing = 0, Categories = classes,
+        };
         return new() { Source = "the images", Rows = all, Columns = [label] };
     }
 

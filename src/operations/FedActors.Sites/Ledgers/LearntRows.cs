@@ -22,7 +22,7 @@ internal sealed record LearntRows(int Revision, int Known, byte[] Bits)
     /// <summary>Whether the run's list is lost. Even a row that seems new may then have been absent only for a while.</summary>
     public bool IsForgotten { get; init; }
 
-    /// <summary>For <see cref="UnknownRuns"/> after a loss, the secret of <see cref="ForgottenAnswers"/>; otherwise null.</summary>
+    /// <summary>The secret of <see cref="ForgottenAnswers"/> if the run is forgotten; otherwise null.</summary>
     public ulong? Secret { get; init; }
 
     private bool IsEmpty => !Bits.AsSpan().ContainsAnyExcept((byte)0);

@@ -32,10 +32,18 @@ internal sealed class RowRecord(string state, bool isTrial = false)
     }
 
     /// <summary>Returns null unless the record has ever been found to lack a run.</summary>
-    public ForgottenAnswers? FindForgotten(int cellMin) =>
-        _gate.Read(() => _lossSecret ?? LearntRows.Read(state, LearntRows.UnknownRuns)?.Secret) is { } secret && cellMin > 1
-            ? new(secret, cellMin)
-            : null;
+    public ForgottenAnswers? FindForgotten(int cellMin)
+    {
+        using Lock.Scope turn = _gate.EnterScope();
+        LearntRows? recorded = _lossSecret is null ? LearntRows.Read(state, LearntRows.UnknownRuns) : null;
+        if (cellMin == 1 || (_lossSecret ?? recorded?.Secret) is not { } secret)
+        {
+            return null;
+        }
+
+        int known = recorded?.Known ?? _latest.Ids.Length;
+        return new(secret, cellMin, _latest.Ids.Where((_, place) => place >= known && _latest.DoubtedAt[place] == 0).ToHashSet());
+    }
 
     /// <summary>Identifies the present rows of a table, and records them.</summary>
     /// <param name="needsKey">False to match by the other columns if the site's key is faulty.</param>

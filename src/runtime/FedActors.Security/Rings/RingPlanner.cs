@@ -90,8 +90,8 @@ internal static class RingPlanner
     }
 
     /// <summary>
-    /// A site that counts its rows later announces a loose bound. The step must suit that bound, but the mean divides the rounding
-    /// error only by the true weights, which can be 1.
+    /// A site that counts its rows later announces a loose bound. The step must suit that bound, but the mean divides the
+    /// rounding error only by the true weights, which can be 1.
     /// </summary>
     private static int ChooseWideBits(ModelShape shape, RoundPlan plan, double weightMax)
     {
@@ -101,7 +101,8 @@ internal static class RingPlanner
             return shape.Dimension < RingPart.BlockMax ? 48 : 32;
         }
 
-        Dictionary<ClientId, long> last = plan.Guide?.Accepted.ToDictionary(update => update.Client, update => update.Weight) ?? [];
+        Dictionary<ClientId, long> last =
+            plan.Guide?.Accepted.ToDictionary(update => update.Client, update => update.Weight) ?? [];
         long expected = plan.Slots.Sum(slot => last.GetValueOrDefault(slot.Client, 1));
         bool isTooCoarse = Math.ScaleB(weightMax / expected, 1 - 48) > WideStepMax;
         bool fits = new RingPart(shape.Dimension, Bits: 64, Scale: 0).Words <= plan.Masked!.Setting.DimensionMax;
