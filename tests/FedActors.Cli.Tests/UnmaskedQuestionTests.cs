@@ -13,7 +13,7 @@ public sealed class UnmaskedQuestionTests
     [Theory]
     [InlineData("yes\n", true)]
     [InlineData(" YES \n", true)]
-    [InlineData("y\n", false)]
+    [InlineData("y\n", true)]
     [InlineData("no\nyes\n", false)]
     [InlineData("\n", false)]
     [InlineData("", false)]

@@ -86,7 +86,11 @@ public sealed class ScriptClusterTests
         OperatorCommand.Ask("model", "export", "--to", result, "--kit", cluster.Operator());
 
         float[] expected = [.. Enumerable.Range(0, Tensors * Length).Select(i => (i / Length) + (i % Length == Length - 1 ? 1 / 16f : 0))];
-        Assert.True(File.ReadAllBytes(result).AsSpan().EndsWith(System.Runtime.InteropServices.MemoryMarshal.AsBytes(expected.AsSpan())));
+        ReadOnlySpan<byte> values = File.ReadAllBytes(result).AsSpan()[^(expected.Length * sizeof(float))..];
+        float[] found = System.Runtime.InteropServices.MemoryMarshal.Cast<byte, float>(values).ToArray();
+        int[] wrong = [.. Enumerable.Range(0, found.Length).Where(at => found[at] != expected[at])];
+        Assert.True(wrong is [], $"{wrong.Length} values differ, up to {wrong.LastOrDefault()}: "
+            + string.Join(", ", wrong.Take(10).Select(at => $"{found[at]} for {expected[at]} at {at}")));
     }
 
     [Fact]

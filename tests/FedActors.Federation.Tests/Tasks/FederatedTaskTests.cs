@@ -180,7 +180,7 @@ public sealed class FederatedTaskTests
     public void Logistic_model_of_a_file_with_three_classes_is_refused_before_the_run()
     {
         using var directory = new TemporaryDirectory();
-        File.WriteAllText(directory["a.csv"], "x,y\n1,a\n2,b\n3,c\n4,a\n");
+        File.WriteAllLines(directory["a.csv"], ["x,y", .. Enumerable.Range(0, 15).Select(row => $"{row % 7},{"abc"[row % 3]}")]);
         FederationOptions options = Texts.Options(
             "data { source = csv, centres = 2, csv { file = a.csv, label = y, test-share = 0 } }, model.kind = logistic, run.cohort = 2");
 

@@ -12,6 +12,10 @@ internal sealed record RingLayout(IReadOnlyList<RingPart> Parts)
 
     public bool IsNarrow => Parts.Any(part => part.IsNarrow);
 
+    /// <summary>Returns the words of a model's widest layout.</summary>
+    public static long CountWordsMax(ModelShape shape) => shape.Tensors.Sum(
+        tensor => new RingPart(tensor.Length, tensor.IsBuffer ? RingPart.BufferBits : RingPart.ValueBitsMax, Scale: 0).Words);
+
     /// <summary>Reads <see cref="ToBytes"/>. The result must be validated.</summary>
     public static RingLayout Read(byte[] bytes) => new([.. bytes.Chunk(PartBytes).Select(part => part.Length < PartBytes ? default
         : new RingPart(
@@ -58,6 +62,8 @@ internal readonly record struct RingPart(int Length, int Bits, int Scale)
     /// <summary>Only buffers get this width, because they may exceed the bound on a parameter's change.</summary>
     public const int BufferBits = 80;
 
+    public const int ValueBitsMax = 64;
+
     public const float BufferMax = 1L << 34;
 
     // Math.Pow may differ between platforms.
@@ -88,7 +94,7 @@ internal readonly record struct RingPart(int Length, int Bits, int Scale)
         return part;
     }
 
-    public string? Validate() => (IsNarrow ? Length >= BlockMin : Length > 0 && Bits is 32 or 48 or 64 or BufferBits)
+    public string? Validate() => (IsNarrow ? Length >= BlockMin : Length > 0 && Bits is 32 or 48 or ValueBitsMax or BufferBits)
         && Math.Abs(Scale) <= ScaleMax ? null
         : $"A part of the ring has {Length} values of {Bits} bits and a step of 2^{Scale / 4}. The step must be from 2^-64 to "
             + $"2^64, and the width 32, 48, 64 or 80 bits, or 8, 10 or 16 bits for at least {BlockMin} values.";

@@ -20,9 +20,7 @@ internal sealed record UpdateForm(
         : IsAdaptive && sizeof(float) * (long)Shape.Dimension >= LinkSpeed.BytesMin ? ModelStep.PlansFor(Shape)
         : Compression.IsPlain ? [] : ModelStep.PlansFor(Shape, [Compression]);
 
-    // A wide ring has up to two words for a parameter, and three for a buffer's value.
-    private readonly long _wordsMax =
-        IsMasked && IsAdaptive ? (2L * Shape.Dimension) + Shape.Buffers.Sum(buffer => buffer.Length) : Shape.Dimension;
+    private readonly long _wordsMax = IsMasked && IsAdaptive ? RingLayout.CountWordsMax(Shape) : Shape.Dimension;
 
     /// <summary>Whether a region's sum is accepted instead of a single update.</summary>
     public bool TakesSums { get; init; }

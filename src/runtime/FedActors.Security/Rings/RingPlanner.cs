@@ -105,8 +105,8 @@ internal static class RingPlanner
             plan.Guide?.Accepted.ToDictionary(update => update.Client, update => update.Weight) ?? [];
         long expected = plan.Slots.Sum(slot => last.GetValueOrDefault(slot.Client, 1));
         bool isTooCoarse = Math.ScaleB(weightMax / expected, 1 - 48) > WideStepMax;
-        bool fits = new RingPart(shape.Dimension, Bits: 64, Scale: 0).Words <= plan.Masked!.Setting.DimensionMax;
-        return isTooCoarse && fits ? 64 : 48;
+        bool fits = RingLayout.CountWordsMax(shape) <= plan.Masked!.Setting.DimensionMax;
+        return isTooCoarse && fits ? RingPart.ValueBitsMax : 48;
     }
 
     /// <summary>Takes the fewest bits that give both the span and the precision.</summary>
