@@ -26,7 +26,7 @@ public sealed class LonePersonTests : IDisposable
     private static readonly string[] Sites = ["north", "south", "east"];
 
     // Person n alone has trait n, which replaces feature n + 1.
-    private static readonly string[] Traits = ["chaplain", "", "", "1", "7654321"];
+    private readonly string[] _traits = ["chaplain", "", "", "1", "7654321"];
 
     private readonly WorkDirectory _directory = new();
 
@@ -70,6 +70,8 @@ public sealed class LonePersonTests : IDisposable
     [InlineData("mlp", Way.Folder)]
     public void A_schema_with_its_own_scales_keeps_them_and_is_counted_too(string kind, Way way)
     {
+        // Nothing clips the extreme, so it lies at 20 deviations, where an extrapolation is still near the usual label.
+        _traits[^1] = "650";
         PlantTraits(rowsPerPerson: 4, new Random((int)way));
 
         CliOutcome run = Train(kind, way, isRegression: true, Schema);
@@ -218,21 +220,21 @@ public sealed class LonePersonTests : IDisposable
         Assert.DoesNotContain("funeral", ReadModel());
     }
 
-    private void PlantTraits(int rowsPerPerson, Random random) => WriteTables(rowsPerPerson, person => person < Traits.Length
+    private void PlantTraits(int rowsPerPerson, Random random) => WriteTables(rowsPerPerson, person => person < _traits.Length
         ? Plant(DrawPerson(random, years => $"{(years / 10) + Bonus}"), person)
         : DrawPerson(random, years => $"{(years / 10.0) + random.NextDouble():F2}"));
 
     private void AssertNoTraitShows()
     {
-        double[] predicted = Predict([Usual, .. Traits.Select((_, trait) => Plant(Usual, trait))]);
+        double[] predicted = Predict([Usual, .. _traits.Select((_, trait) => Plant(Usual, trait))]);
         Assert.InRange(predicted[0], 2, 6);
         Assert.All(predicted, each => Assert.InRange(each - predicted[0], -Bonus / 4.0, Bonus / 4.0));
     }
 
-    private static string Plant(string row, int trait)
+    private string Plant(string row, int trait)
     {
         string[] cells = row.Split(',');
-        cells[1 + trait] = Traits[trait];
+        cells[1 + trait] = _traits[trait];
         return string.Join(',', cells);
     }
 

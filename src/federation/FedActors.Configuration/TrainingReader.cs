@@ -104,12 +104,10 @@ internal static class TrainingReader
             options = options with { Data = data with { Pictures = data.Pictures with { Grey = true } } };
         }
 
-        // The weights of a scarce level depend on the list that they were trained with.
-        Schema? stated = options.Data.Schema is { } own ? own with { Scarce = card.Schema?.Scarce ?? own.Scarce } : null;
         return options with
         {
             Model = options.Model with { From = from },
-            Data = options.Data with { Schema = stated ?? (hasTables ? card.Schema : null) },
+            Data = options.Data with { Schema = options.Data.Schema?.Continue(card.Schema) ?? (hasTables ? card.Schema : null) },
         };
     }
 

@@ -6,6 +6,7 @@ using FedActors.Learning.Kernels;
 using FedActors.Learning.Models;
 using FedActors.Learning.Predictions;
 using FedActors.Learning.Tables;
+using FedActors.Learning.Tabular;
 
 namespace FedActors.Federation.Tests.Tasks;
 

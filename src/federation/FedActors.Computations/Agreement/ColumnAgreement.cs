@@ -21,7 +21,8 @@ internal sealed record ColumnAgreement(SchemaDraft Draft, SiteChecks Checks, str
         {
             Schema = marked,
             Stated = run.Data.StatedSchema,
-            ScarceWithoutSums = UnnamedWords.AddNumbers(marked, tables, run.Model),
+            ScarceWithoutSums =
+                UnnamedWords.AddNumbers(marked, tables, ScarceRows.NeedsCaps(run.Model, run.Data.StatedSchema is not null)),
             Notes = [.. draft.Notes, .. KindAgreement.WarnOfUndeclared(run, tables)],
         };
         bool sharesHoldOut = run.Data is { Split: SplitKind.Shared, TimeColumn: null };

@@ -23,13 +23,13 @@ internal static class UnnamedWords
     }
 
     /// <summary>Returns the scarce values of a marked schema if no sums follow. Each site then counts for itself.</summary>
-    public static ScarceValues? AddNumbers(Schema marked, IReadOnlyList<SiteTable> tables, ModelOptions model)
+    public static ScarceValues? AddNumbers(Schema marked, IReadOnlyList<SiteTable> tables, bool needsCaps)
     {
         FitThreshold fit = FindThreshold(tables);
         ScarceValue[] numbers =
             [.. marked.Columns.Where(column => !column.HasCategories).Select(each => new ScarceValue(each.Name))];
         return fit.Applies && numbers is not []
-            ? ScarceValues.Create(fit.PeopleMin, [.. marked.Scarce?.Values ?? [], .. numbers], model.HasHiddenLayers ? [] : null)
+            ? ScarceValues.Create(fit.PeopleMin, [.. marked.Scarce?.Values ?? [], .. numbers], needsCaps ? [] : null)
             : marked.Scarce;
     }
 

@@ -59,7 +59,8 @@ internal sealed class ScarceWords(IReadOnlyList<SiteTable> tables)
             }
         }
 
-        var marks = ScarceValues.Create(_fit.PeopleMin, scarce, model.HasHiddenLayers && draft.Picture is null ? tails : null);
+        bool needsCaps = draft.Picture is null && ScarceRows.NeedsCaps(model, isStated: layout.Draft.Stated is not null);
+        var marks = ScarceValues.Create(_fit.PeopleMin, scarce, needsCaps ? tails : null);
         long[] classes = draft.Label.IsClass ? layout.ReadPeople(totals, draft.Columns.Count) : [];
         bool isPooled = classes.Any(people => Threshold.IsFew(people, _fit.PeopleMin));
         return (marks, CheckClasses(draft.Label, marks?.ListClasses() ?? [], [.. classesOfFew], isPooled));

@@ -90,7 +90,7 @@ internal sealed class PooledTable(Schema schema, TableRows rows, FitThreshold fi
         }
 
         // All people are here, so no tail needs to be listed for them to count.
-        return ScarceValues.Create(fit.PeopleMin, found, model.HasHiddenLayers ? [] : null);
+        return ScarceValues.Create(fit.PeopleMin, found, ScarceRows.NeedsCaps(model, isStated: isScaled) ? [] : null);
     }
 
     private static SchemaColumn MergeIntoOther(SchemaColumn column, string[] scarce)

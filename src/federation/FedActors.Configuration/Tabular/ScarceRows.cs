@@ -13,6 +13,12 @@ internal sealed class ScarceRows(Schema schema, ScarceValues scarce, TableRows r
     private readonly FitThreshold _fit = new(scarce.PeopleMin);
     private readonly EncodedPeople _encoded = new(schema, rows, people);
 
+    /// <summary>
+    /// Whether a built-in model could fit one person's extreme number. A linear model can only if its schema is stated, because
+    /// that need not clip the number.
+    /// </summary>
+    public static bool NeedsCaps(ModelOptions model, bool isStated) => model.HasHiddenLayers || (isStated && !model.IsOfProcess);
+
     /// <summary>Returns for each class whether its rows are left out.</summary>
     public bool[] FindDroppedClasses() => ScarceClasses.FindDropped(schema, _encoded.CountClasses());
 
@@ -55,7 +61,7 @@ internal sealed class ScarceRows(Schema schema, ScarceValues scarce, TableRows r
             (double centre, double limit) = column.Limit is { } clipping ? (0, clipping) : MeasureLimit(feature, training);
             foreach (ClippedTail tail in ((ClippedTail[])[new(column.Name), new(column.Name, IsUpper: true)]).Except(frequent))
             {
-                CapTail(feature, centre, tail.IsUpper ? 1 : -1, (float)limit, training);
+                CapTail(feature, centre, tail.IsUpper ? 1 : -1, (float)limit, isClipped: column.Limit is not null, training);
             }
         }
     }
@@ -92,28 +98,30 @@ internal sealed class ScarceRows(Schema schema, ScarceValues scarce, TableRows r
     }
 
     /// <summary>
-    /// A network can learn the numbers at or beyond a limit like a flag. If few people have them, they train with the most
-    /// extreme number of the others.
+    /// A model can learn the numbers at or beyond a limit like a flag. If few people have them, they train with the most
+    /// extreme number of the others. Without clipping they train with the mean, because a prediction far outside the range would
+    /// magnify their pull on its end.
     /// </summary>
-    private void CapTail(int feature, double centre, int sign, float limit, int[] training)
+    private void CapTail(int feature, double centre, int sign, float limit, bool isClipped, int[] training)
     {
-        List<int> clipped = [];
+        List<int> beyond = [];
         double rest = 0;
         foreach (int row in training)
         {
             double value = sign * (_encoded.At(row, feature) - centre);
             if (value >= limit)
             {
-                clipped.Add(row);
+                beyond.Add(row);
                 continue;
             }
 
             rest = Math.Max(rest, value);
         }
 
-        if (_fit.IsScarce(clipped.DistinctBy(row => people[row]).Count()))
+        if (_fit.IsScarce(beyond.DistinctBy(row => people[row]).Count()))
         {
-            clipped.ForEach(row => _encoded.At(row, feature) = (float)(centre + (sign * rest)));
+            double standIn = isClipped ? centre + (sign * rest) : centre;
+            beyond.ForEach(row => _encoded.At(row, feature) = (float)standIn);
         }
     }
 }

@@ -6,7 +6,7 @@ internal static class DenseTask
     public static FederatedTask Create(FederationOptions options, SiteExamples examples, TrainingSecrets secrets)
     {
         ModelSpec spec = ModelSpecs.Of(options.Model, examples.Train[0]);
-        ModelVector first = FirstModel.Create(options, spec, examples.Schema);
+        ModelVector first = FirstModel.Create(options, spec, examples.Schema?.ListScarceFeatures());
         ModelPart? part = FirstModel.FindPart(options.Model, first);
         first = part?.First() ?? first;
         ISiteTrainers centres = new TrainedSites(spec, examples.Train, examples.LocalTest, secrets, part)
@@ -46,8 +46,8 @@ internal static class DenseTask
     {
         RequireClasses(options, examples.Train[0], dataDirectory: null);
         ModelSpec spec = ModelSpecs.Of(options.Model, examples.Train[0]);
-        return SeedTask.Of(options, spec.Shape, () => FirstModel.Create(options, spec, examples.Schema),
-            part => CreateEvaluator(options, spec, part, examples));
+        ModelVector CreateModel() => FirstModel.Create(options, spec, examples.Schema?.ListScarceFeatures());
+        return SeedTask.Of(options, spec.Shape, CreateModel, part => CreateEvaluator(options, spec, part, examples));
     }
 
     /// <summary>

@@ -15,7 +15,7 @@ internal static class FirstModel
         if (!model.IsBuiltInNetwork)
         {
             ModelSpec spec = ModelSpecs.Of(model, inputs.Features, Math.Max(1, inputs.Classes), inputs.Classes > 0);
-            return Create(options, spec, options.Data.SchemaInForce);
+            return Create(options, spec, options.Data.SchemaInForce?.ListScarceFeatures());
         }
 
         PictureShape? picture = PictureShape.Of(inputs.Picture ?? []);
@@ -23,8 +23,26 @@ internal static class FirstModel
         return FindGiven(model, drawn.Shape) ?? drawn;
     }
 
-    public static ModelVector Create(FederationOptions options, ModelSpec spec, Schema? schema) =>
-        FindGiven(options.Model, spec.Shape) ?? ScarceWeights.Clear(spec, spec.Initialise(options.Seed), schema);
+    /// <param name="idleFeatures">The features that may never be trained. Their weights begin at zero.</param>
+    public static ModelVector Create(FederationOptions options, ModelSpec spec, int[]? idleFeatures)
+    {
+        if (FindGiven(options.Model, spec.Shape) is { } given)
+        {
+            return given;
+        }
+
+        ModelVector model = spec.Initialise(options.Seed);
+        Span<float> weights = model[spec.TensorOf(0, "weight")];
+        foreach (int feature in idleFeatures ?? [])
+        {
+            for (int start = 0; start < weights.Length; start += spec.Features)
+            {
+                weights[start + feature] = 0;
+            }
+        }
+
+        return model;
+    }
 
     /// <summary>Creates the vector of <c>model.kind = none</c>.</summary>
     public static ModelVector CreateFlat(ModelOptions model) => new(ModelShape.Flat(model.Parameters));

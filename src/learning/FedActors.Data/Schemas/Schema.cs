@@ -62,6 +62,12 @@ internal sealed record Schema
     public IReadOnlyList<string> FeatureNames => [.. Columns.SelectMany(column =>
         column.HasCategories ? column.Categories.Select(value => $"{column.Name}={value}") : [column.Name])];
 
+    /// <summary>Returns the features of <see cref="ScarceInput"/>.</summary>
+    public int[] ListScarceFeatures() => Array.ConvertAll(ScarceInput.List(this), input => input.Feature);
+
+    /// <summary>Takes the scarce parts of an initial model, because its weights depend on them.</summary>
+    public Schema Continue(Schema? trained) => this with { Scarce = trained?.Scarce ?? Scarce };
+
     public Schema Deriving(IReadOnlyDictionary<string, string>? derived) =>
         derived is null ? this : this with { Derived = derived };
 

@@ -88,9 +88,6 @@ internal sealed record TrainedModel(ModelSpec Spec, ModelVector Parameters, Mode
         return new TrainedModel(spec, model, card).Fitting(source);
     }
 
-    /// <summary>Returns the model that scores one-hot rows of its table. It must not be saved.</summary>
-    public TrainedModel ResolveScarceLevels() => this with { Parameters = ScarceWeights.Resolve(Spec, Parameters, Card.Schema) };
-
     /// <summary>Writes the model as a safetensors file, with the metadata needed to use it.</summary>
     public void Write(Stream destination) => SafetensorsWriter.Write(destination, Parameters, (Card with { Architecture = ModelArchitecture.Of(Spec) }).ToNotes());
 
