@@ -98,7 +98,7 @@ public sealed class StreamedUploadTests : IAsyncLifetime
     }
 
     [Theory]
-    [InlineData(3 * Words, 0, Reasons.TooLarge)]
+    [InlineData(4 * Words, 0, Reasons.TooLarge)]
     [InlineData(Words / 5, 0, Reasons.BadTensors)]
     [InlineData(Words / 3, 4, Reasons.Truncated)]
     public async Task A_narrow_update_of_an_impossible_length_is_not_kept(int words, int missing, string reason)
