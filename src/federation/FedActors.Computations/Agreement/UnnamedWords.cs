@@ -28,9 +28,12 @@ internal static class UnnamedWords
         FitThreshold fit = FindThreshold(tables);
         ScarceValue[] numbers =
             [.. marked.Columns.Where(column => !column.HasCategories).Select(each => new ScarceValue(each.Name))];
-        return fit.Applies && numbers is not []
-            ? ScarceValues.Create(fit.PeopleMin, [.. marked.Scarce?.Values ?? [], .. numbers], needsCaps ? [] : null)
-            : marked.Scarce;
+        if (!fit.Applies || numbers is [])
+        {
+            return marked.Scarce;
+        }
+
+        return ScarceValues.Create(fit.PeopleMin, [.. marked.Scarce?.Values ?? [], .. numbers], needsCaps ? [] : null);
     }
 
     private static IEnumerable<ScarceValue> List(
