@@ -55,6 +55,24 @@ public sealed class AdapterClusterTests
     }
 
     [Fact]
+    public void A_weight_below_the_threshold_is_declined_until_a_common_factor_keeps_it()
+    {
+        using var cluster = new Cluster("");
+        (_, string[] own) = Prepare(
+            cluster, AdaptedApps.Nvflare, "run { rounds = 1, cohort = 1, uploads-min = 1, members-min = 1 }, data.centres = 3");
+        Site seed = cluster.Seed();
+
+        // A site's weight is one more than its number.
+        cluster.Node(1, own);
+        seed.Await("slot-ended", line => $"{line}".Contains("trainer.weight-scale", StringComparison.Ordinal));
+        cluster.Node(2, [.. own, "trainer.weight-scale=1000"]);
+        seed.Until("run-ended");
+
+        using FederationStore store = cluster.OpenStore();
+        Assert.Equal(3000, store.ReadEntries("adapted").Single().Open(store.Name).Accepted.Single().Examples);
+    }
+
+    [Fact]
     public void A_node_whose_client_lacks_a_module_stays_up_and_trains_once_it_is_installed()
     {
         using var cluster = new Cluster("");

@@ -29,10 +29,9 @@ internal sealed class SessionTraining
         _task.Processes?.Troubled = why => run.Log.Event(LogLevel.Warning, "trainer-trouble", why, ("reason", why));
         bool needsSlot = plan.Work is SessionWork.Training;
         ITrainer own = needsSlot && machine.CanSlow ? new EmulatedTrainer(_task.Trainer, machine, node.Time) : _task.Trainer;
-        Trainer = new TimedTrainer(guard.Protect(own), run.Log, node.Time, guard.Metrics)
-        {
-            IgnoresLimits = plan.Options.Federation.Model.IsAdapted,
-        };
+        bool isAdapted = plan.Options.Federation.Model.IsAdapted;
+        ITrainer guarded = isAdapted ? new ExactWeightTrainer(guard.Protect(own), guard.Metrics) : guard.Protect(own);
+        Trainer = new TimedTrainer(guarded, run.Log, node.Time, guard.Metrics) { IgnoresLimits = isAdapted };
         ISiteWork site = wait.Watch(
             guard.CreateCentre(needsSlot ? new QueuedTrainer(Trainer, node.Slots, wait, run.Lane.Name, run.Log) : Trainer));
 
