@@ -17,7 +17,7 @@ internal sealed class Election(AutomaticTraining may, TrainingControl control, i
     /// <summary>Adds the scores of the model that the round started from.</summary>
     public ValidationEvidence Enter(ValidationEvidence evidence, Finalist model)
     {
-        List<Finalist> finalists = [.. evidence.Finalists.Select(finalist => Update(finalist, model, evidence.Latest))];
+        List<Finalist> finalists = [.. evidence.Finalists.Select(finalist => Update(finalist, model, evidence))];
 #if FEDACTORS_PLANTED_BUG
         finalists.RemoveAll(_ => PlantedBugs.Selected == PlantedBug.BestModelLost && control.JoinedAt is not null);
 #endif
@@ -38,7 +38,7 @@ internal sealed class Election(AutomaticTraining may, TrainingControl control, i
         bool IsNeeded(ValidationScore score) => measured.Any(other => other.Sites.SequenceEqual(score.Sites));
         return new([.. finalists.Select(each => each with { Scores = [.. each.Scores.Where(IsNeeded)] })], model.Scores)
         {
-            WinnerRound = winner.Round,
+            WinnerRound = winner.Round, Swing = StandIns.FollowSwing(evidence, model),
         };
     }
 
@@ -46,7 +46,7 @@ internal sealed class Election(AutomaticTraining may, TrainingControl control, i
     public static double PoolOn(Finalist finalist, IEnumerable<ValidationScore> scores) =>
         ValidationScore.Pool(scores.Select(score => finalist.FindScore(score.Sites)!));
 
-    private Finalist Update(Finalist finalist, Finalist model, IReadOnlyList<ValidationScore> previous)
+    private Finalist Update(Finalist finalist, Finalist model, ValidationEvidence evidence)
     {
         if (finalist.RecalledIn == model.Round)
         {
@@ -57,26 +57,12 @@ internal sealed class Election(AutomaticTraining may, TrainingControl control, i
             };
         }
 
-        finalist = AddStandIns(finalist, model, previous);
+        finalist = StandIns.Add(finalist, model, evidence);
 
         // In the first rounds and after a join, the loss swings although the network does not overfit.
         bool isSteady = !may.IsLinear && round > StepKind.PatienceMin && !control.HasRecentJoin(round);
         bool hasRisen = ValidationScore.Pool(model.Scores) > StepKind.Overfit * PoolOn(finalist, model.Scores);
         return isSteady && hasRisen ? finalist with { PrecedesOverfitting = true } : finalist;
-    }
-
-    /// <summary>
-    /// At sites that have not seen a finalist, it keeps the lead over their first model that the others have measured. If a new
-    /// cohort's sum cannot be taken apart, its first model stands for the previous one.
-    /// </summary>
-    private static Finalist AddStandIns(Finalist finalist, Finalist model, IReadOnlyList<ValidationScore> previous)
-    {
-        ValidationScore[] shared = [.. model.Scores.Where(score => finalist.FindScore(score.Sites) is not null)];
-        IReadOnlyList<ValidationScore> link = shared is [] ? previous : shared;
-        double loss = ValidationScore.Pool(link), ratio = loss > 0 ? PoolOn(finalist, link) / loss : 1;
-        IEnumerable<ValidationScore> standIns =
-            model.Scores.Except(shared).Select(score => score with { Total = ratio * score.Total, IsStandIn = true });
-        return finalist with { Scores = [.. finalist.Scores, .. standIns] };
     }
 
     private Finalist Elect(List<Finalist> finalists) => finalists.Aggregate((best, later) => Beats(later, best) ? later : best);

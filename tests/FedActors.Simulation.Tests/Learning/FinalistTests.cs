@@ -41,6 +41,27 @@ public sealed class FinalistTests
     }
 
     [Theory]
+    [InlineData(new[] { 0, 1, 2, 3 })]
+    [InlineData(new[] { 0, 1 })]
+    public void Under_masks_a_recovery_from_an_overshoot_is_not_taken_for_easier_sites(int[] later)
+    {
+        double[] losses = [2.3, 1.8, 1.3, 2.1, 3.1, 1.3, 1.1, 0.9, 0.8, 0.7];
+        double Swinging(int site, int round) => losses[round - 1];
+        ScriptedTraining run = new ScriptedTraining(rounds: 10, isMasked: true) { Consenting = [] }.Play(5, Three, Swinging);
+
+        Assert.Equal(9, run.Play(5, later, Swinging).BestRound);
+    }
+
+    [Fact]
+    public void Under_masks_easier_sites_do_not_make_an_overfitted_model_the_best()
+    {
+        static double Overfitting(int site, int round) => (site == 3 ? 4 : 1) * (round <= 20 ? 10.0 / round : 0.025 * round);
+        ScriptedTraining run = new ScriptedTraining(isMasked: true) { Consenting = [] }.Play(30, Four, Overfitting);
+
+        Assert.Equal(19, run.Play(5, Three, Overfitting).BestRound);
+    }
+
+    [Theory]
     [InlineData(0.5, true)]
     [InlineData(3, false)]
     public void The_newcomers_score_of_the_earlier_model_decides(double score, bool keeps)

@@ -10,6 +10,10 @@ internal sealed record ValidationEvidence(IReadOnlyList<Finalist> Finalists, IRe
     /// <summary>The round of the finalist that has beaten the others; null if there are no finalists.</summary>
     public int? WinnerRound { get; init; }
 
+    /// <summary>How far recent steps have moved the logarithm of a loss that is summed over sites; null if unknown.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public double? Swing { get; init; }
+
     [JsonIgnore]
     public Finalist? Winner => Finalists.FirstOrDefault(finalist => finalist.Round == WinnerRound);
 
