@@ -110,8 +110,21 @@ internal sealed class Election(AutomaticTraining may, TrainingControl control, i
 
         // If all sites together had stopped beating a model, the others' later gain is probably at the absent ones' expense.
         int left = control.Missing!.Where(site => unheard.Contains(site.Site)).Min(site => site.Since);
-        double risk = left - 1 - earlier.Round > StepKind.PatienceMin ? RiskOnceSettled : RiskWhileLearning;
+        double risk = left - 1 - earlier.Round > StepKind.PatienceMin
+            ? RiskOnceSettled
+            : RiskWhileLearning * EstimateDifference(unheard);
         return share * risk * Math.Clamp(first - reached, 0, loss);
+    }
+
+    /// <summary>Returns the share of what some sites teach that the others do not teach too; 1 if that is unknown.</summary>
+    private double EstimateDifference(int[] sites)
+    {
+        if (control.Likeness is not { } likeness || control.Protection?.Classes is not null)
+        {
+            return 1;
+        }
+
+        return sites.Except(likeness.Sites).Any() ? 1 : 1 - likeness.Cosine;
     }
 
     /// <summary>Returns the weight of some sites in a score: by rows if the others' score shows them, otherwise by sites.</summary>

@@ -57,11 +57,11 @@ internal sealed class LongSteps(RunOptions options, Func<ClientId, double> linkS
     {
         if (plan.Round.Value == 1 && May.LengthensTasks && asksAll)
         {
-            return Begin(control, Measure(record, plan, result));
+            return Begin(control, UpdateOverlap.Measure(record, plan, result));
         }
 
         if (plan.Round.Value == 1 && OwnTasks.AreAdapted(Options)
-            && Measure(record, plan, result) is { Agreement: < FirstAgreementMin })
+            && UpdateOverlap.Measure(record, plan, result) is { Agreement: < FirstAgreementMin })
         {
             return control with { AreSitesUnlike = true };
         }
@@ -71,7 +71,7 @@ internal sealed class LongSteps(RunOptions options, Func<ClientId, double> linkS
             return control;
         }
 
-        LongTasks tasks = AddOverlap(control.LongTasks!, Measure(record, plan, result));
+        LongTasks tasks = AddOverlap(control.LongTasks!, UpdateOverlap.Measure(record, plan, result));
         if (IsCostly(record))
         {
             tasks = tasks with { Steps = Math.Min(2 * tasks.Steps, CountPassSteps(control)) };
@@ -128,7 +128,7 @@ internal sealed class LongSteps(RunOptions options, Func<ClientId, double> linkS
         _ => "a task had missed run.deadline",
     };
 
-    private TrainingControl Begin(TrainingControl control, Overlap? first)
+    private TrainingControl Begin(TrainingControl control, UpdateOverlap? first)
     {
         int pass = CountPassSteps(control);
         bool agrees =
@@ -143,7 +143,7 @@ internal sealed class LongSteps(RunOptions options, Func<ClientId, double> linkS
         return ForgetSizes(control) with { LongTasks = tasks };
     }
 
-    private static LongTasks AddOverlap(LongTasks tasks, Overlap? overlap) => overlap is null ? tasks : tasks with
+    private static LongTasks AddOverlap(LongTasks tasks, UpdateOverlap? overlap) => overlap is null ? tasks : tasks with
     {
         Agreement = Math.Round((tasks.Agreement + overlap.Agreement) / 2, 3),
         AreAlike = tasks.AreAlike || overlap is { Concentration: <= ConcentrationMax, Cosine: >= AlikeCosine },
@@ -162,28 +162,4 @@ internal sealed class LongSteps(RunOptions options, Func<ClientId, double> linkS
     /// <summary>Only a run that is paced by the clock may also choose its tasks by it.</summary>
     private bool IsCostly(RoundRecord record) => Options.IsAutoPaced
         && record.Cohort.Max(linkSecondsOf) > LinkShareMax * (record.ClosedAt - record.StartedAt).TotalSeconds;
-
-    /// <summary>Compares the mean update with the sites' norms. Returns null unless both belong to the same tasks.</summary>
-    private static Overlap? Measure(RoundRecord record, RoundPlan plan, CloseResult result)
-    {
-        bool isComparable = record.Accepted.All(update => update.TrainedFor == record.Round && update.Centres is null);
-        if (!isComparable || result.MeanNorm is not { } mean || UpdateWatch.FindTypicalNorm(plan, result) is not { } typical)
-        {
-            return null;
-        }
-
-        double total = record.Accepted.Sum(update => (double)update.Weight);
-        double concentration = record.Accepted.Sum(update => Math.Pow(update.Weight / total, 2));
-        return new Overlap(CommonShare: Math.Pow(mean / typical, 2), concentration);
-    }
-
-    /// <param name="CommonShare">The squared norm of the mean update over that of a site's update.</param>
-    /// <param name="Concentration">The sum of the squared weights, which is the common share of independent updates.</param>
-    private sealed record Overlap(double CommonShare, double Concentration)
-    {
-        public double Agreement => CommonShare / Concentration;
-
-        /// <summary>The mean cosine between the updates of two sites.</summary>
-        public double Cosine => (CommonShare - Concentration) / (1 - Concentration);
-    }
 }

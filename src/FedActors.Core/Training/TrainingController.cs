@@ -66,6 +66,11 @@ internal sealed class TrainingController
         int round = plan.Round.Value;
         TrainingControl control = _attendance.Record(plan.Control! with { Gain = result.Gain ?? 1 }, record);
         control = _steps.For(control).RecordStep(control, record, plan, result);
+        if (round == 1 && !_may.IsLinear)
+        {
+            control = control with { Likeness = UpdateOverlap.FindLikeness(record, plan, result) };
+        }
+
         var state = new State(LegacyEvidence.Import(_protection.Record(control, record), best), best, record.Metrics);
         state = control.PhaseIn(round) == AutomaticPhase.Annealing
             ? state with { Best = KeepModelOfAllSites(state, plan, result) }

@@ -111,6 +111,28 @@ public sealed class DepartureTests : IDisposable
     }
 
     [Theory]
+    [InlineData("aggregation.encryption=none")]
+    [InlineData(Masks)]
+    public void The_death_of_an_alike_site_does_not_export_an_early_model(string encryption)
+    {
+        var random = new SeededRandom(3, 0, 0, RandomPurpose.DataGeneration);
+        string WriteRow(int row)
+        {
+            double[] x = [.. Enumerable.Range(0, 4).Select(_ => random.NextGaussian())];
+            double y = (3 * x[0]) + (1.2 * x[1] * x[2]) + Math.Sin(2 * x[3]) + (1.5 * random.NextGaussian());
+            return $"s{Math.Min(row / 1000, 4)},{y:0.00},{string.Join(',', x.Select(value => $"{value:0.00}"))}";
+        }
+
+        File.WriteAllLines(_directory["rows.csv"], Enumerable.Range(0, 14_000).Select(WriteRow).Prepend("site,y,a,b,c,d"));
+        string[] settings = [Network, encryption, "data.csv.regression=true"];
+        double death = Play(settings).Log.Rows[9].StartedSeconds + 0.002;
+
+        RunSummary run = Play([.. settings, $"fleet.sites=[{{ name = s4, outages = [\"{death:0.000}s..\"] }}]"]).Summary;
+
+        Assert.InRange(run.Best!.Round, 12, run.CommittedRounds);
+    }
+
+    [Theory]
     [InlineData(20, true)]
     [InlineData(60, false)]
     public void Stated_rounds_that_change_the_method_are_reported(int rounds, bool isReported) => Assert.Equal(

@@ -62,6 +62,18 @@ public sealed class FinalistTests
     }
 
     [Theory]
+    [InlineData(new[] { 0, 1, 2, 3 }, 0.8, 23)]
+    [InlineData(new[] { 0, 1, 2, 3 }, 0.1, 19)]
+    [InlineData(new[] { 0, 1, 2 }, 0.8, 19)]
+    public void A_small_gain_after_a_departure_counts_only_if_the_site_was_like_the_others(int[] measured, double cosine, int best)
+    {
+        ScriptedTraining run = new ScriptedTraining().Play(20, Four, Peaking);
+        run.Last = run.Last! with { Control = run.Last.Control! with { Likeness = new(measured, cosine) } };
+
+        Assert.Equal(best, run.Play(4, Three, (_, _) => 0.475).BestRound);
+    }
+
+    [Theory]
     [InlineData(0.5, true)]
     [InlineData(3, false)]
     public void The_newcomers_score_of_the_earlier_model_decides(double score, bool keeps)

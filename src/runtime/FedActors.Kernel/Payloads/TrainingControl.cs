@@ -49,6 +49,10 @@ internal sealed record TrainingControl(long Rows, long SiteRows, IReadOnlyList<i
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool AreSitesUnlike { get; init; }
 
+    /// <summary>What the first round has shown; null if its updates had nothing in common, or could not be compared.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public SiteLikeness? Likeness { get; init; }
+
     /// <summary>The steps of a user's network at unlike sites; null if it trains all its epochs.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public int? OwnSteps { get; init; }
@@ -121,6 +125,9 @@ internal sealed record TrainingControl(long Rows, long SiteRows, IReadOnlyList<i
     /// </summary>
     public int? CoastsBelow { get; init; }
 }
+
+/// <param name="Cosine">The mean cosine between the updates of two of the sites.</param>
+internal sealed record SiteLikeness(IReadOnlyList<int> Sites, double Cosine);
 
 /// <param name="Since">The first of the consecutive rounds that the site has missed.</param>
 internal sealed record MissingSite(int Site, int Since);
