@@ -83,6 +83,7 @@ internal sealed class FilePlace : SpoolPlace
     private string _path;
     // Opened on demand, so that a thousand waiting updates do not hold a thousand file handles.
     private SafeFileHandle? _file;
+    private bool _isRemoved;
 
     private FilePlace(string path, string completePath) => (_path, _completePath) = (path, completePath);
 
@@ -136,7 +137,12 @@ internal sealed class FilePlace : SpoolPlace
 
     public override void Remove(bool isRead)
     {
-        File.Delete(_path);
+        lock (_opening)
+        {
+            _isRemoved = true;
+            File.Delete(_path);
+        }
+
         if (!isRead)
         {
             Rest();
@@ -152,7 +158,10 @@ internal sealed class FilePlace : SpoolPlace
 
         lock (_opening)
         {
-            return _file ??= Open(_path, FileMode.Open);
+            // A later upload for the same task can have this path by now.
+            return _file ??= _isRemoved
+                ? throw new FileNotFoundException("The update was removed from the spool.", _path)
+                : Open(_path, FileMode.Open);
         }
     }
 
