@@ -72,8 +72,7 @@ internal sealed class LiveFolder : Session
     private (StoredStudy? Study, ScoredNetwork? Network, SavedRun? Files) Fetch(
         ClusterConnection cluster, RunStatus status, string output, CancellationToken stop)
     {
-        // The folder has this run's logs now, so an earlier run's model would pass for its result.
-        File.Delete(Path.Combine(output, SavedModel.FileName));
+        EarlierModel.SetAside(output);
         if (status.Phase != RunPhase.Ended)
         {
             return default;

@@ -100,7 +100,7 @@ internal sealed class LiveTraining(
         // An earlier file that this run replaces must stay until then, because the new one gets its access.
         if (run.Committed == 0)
         {
-            File.Delete(model);
+            EarlierModel.SetAside(output);
         }
 
         if (!isMeasured)
