@@ -163,7 +163,11 @@ public sealed class ChurnClusterTests : IDisposable
         Stop(leaving);
         _cluster.Await("trees", "expired");
 
-        Assert.Equal("wait-expired", Text(_cluster.Ask(export), "partial"));
+        File.WriteAllText(export[^1], "deployed");
+        Assert.Equal((5, "deployed"), (_cluster.Try(export).Code, File.ReadAllText(export[^1])));
+        Assert.Equal("wait-expired", Text(_cluster.Ask([.. export, "--partial"]), "partial"));
+        File.Delete(export[^1]);
+        Assert.Equal((5, true), (_cluster.Try(export).Code, File.Exists(export[^1])));
         Assert.Contains("reveals the contribution of node-3",
             _cluster.Try("resume", "--run", "trees", "--without", "node-3").Errors);
     }

@@ -116,7 +116,7 @@ public sealed class UnequalNodesTests : IDisposable
         _cluster.Await("trees", "waiting");
         string[] TreesOf(string run)
         {
-            _cluster.Ask("model", "export", "--run", run, "--to", _cluster.PathOf($"{run}.json"));
+            _cluster.Ask("model", "export", "--run", run, "--partial", "--to", _cluster.PathOf($"{run}.json"));
             return [.. JsonElement.Parse(File.ReadAllText(_cluster.PathOf($"{run}.json"))).GetProperty("learner")
                 .GetProperty("gradient_booster").GetProperty("model").GetProperty("trees").EnumerateArray()
                 .Select(tree => $"{tree}")];

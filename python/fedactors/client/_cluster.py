@@ -72,6 +72,7 @@ class ClusterRun(Run):
         super().__init__(cluster._program)
         self.name, self._cluster = name, cluster
         self._last, self._answered_at = Progress(0, 0), time.monotonic()
+        self._has_reported_partial = False
 
     def __repr__(self) -> str:
         return f"<ClusterRun {self.name}>"
@@ -158,6 +159,7 @@ class ClusterRun(Run):
     def _progress_of(self, run: dict[str, Any]) -> Progress:
         is_over = run["phase"] == "ended"
         if is_over and run.get("partial"):
+            self._has_reported_partial = True
             raise FedActorsError(f"run {self.name}: {run.get('detail')}. export() and load() fetch the partial model.")
         if is_over and run.get("isFailing"):
             raise FedActorsError(f"run {self.name}: {run.get('detail')}")
@@ -190,7 +192,8 @@ class ClusterRun(Run):
         return centres
 
     def _model_options(self) -> list[str]:
-        return ["--run", self.name, *self._cluster._options]
+        accepted = ["--partial"] if self._has_reported_partial else []
+        return ["--run", self.name, *accepted, *self._cluster._options]
 
     def _ask(self, *arguments: str) -> Any:
         return self._cluster._ask(*arguments, "--run", self.name)

@@ -7,6 +7,9 @@ internal static class ModelExportCommand
 {
     private const string Safetensors = "safetensors", Onnx = "onnx", Peft = "peft", XGBoost = "xgboost", Code = "code";
 
+    private static readonly Option<bool> Partial = Options.Flag("--partial", "Accept the model of a run that has only a partial "
+        + "result. Without this option, such a model replaces no file, and the exit code is 5.");
+
     public static Command Build()
     {
         Option<int?> round = new("--round") { Description = "The round whose model is exported; 0 is the initial model. Only "
@@ -24,7 +27,7 @@ internal static class ModelExportCommand
             "fedactors model export --model runs/loans --to xgboost.json",
             "fedactors model export --model runs/tuning --format peft --to adapter")
         {
-            Options.Run, round, to, format, Options.Json, ModelSource.Chosen, KitOptions.Chosen,
+            Options.Run, round, to, format, Partial, Options.Json, ModelSource.Chosen, KitOptions.Chosen,
         }.Does(parsed =>
         {
             if (parsed.GetValue(format) == Code)
@@ -34,7 +37,12 @@ internal static class ModelExportCommand
             }
 
             ModelFormat? stated = parsed.GetValue(format) is { } name ? Enum.Parse<ModelFormat>(name, ignoreCase: true) : null;
-            Print(parsed, Export(parsed, parsed.GetValue(round), parsed.GetValue(to)!, stated), parsed.GetValue(to)!);
+            ExportedModel model = Export(parsed, parsed.GetValue(round), parsed.GetValue(to)!, stated);
+            Print(parsed, model, parsed.GetValue(to)!);
+            if (ExpectsWhole(parsed, parsed.GetValue(round)))
+            {
+                PartialResultException.ThrowIfPartial(model.Place.RunId, model.Place.Partial);
+            }
         });
     }
 
@@ -63,8 +71,17 @@ internal static class ModelExportCommand
 
         using ClusterConnection cluster = KitOptions.Open(parsed);
         using ClusterRun run = cluster.Attach(parsed);
+        if (ExpectsWhole(parsed, round) && Path.Exists(destination) && run.FetchStatus().Partial is { } cause)
+        {
+            throw new PartialResultException($"run {run.Name} has only a partial result ({cause}), so {destination} was not "
+                + "replaced. To replace it anyway, add --partial.");
+        }
+
         return exporter.Export(run, round);
     }
+
+    /// <summary>Whoever names a round knows that it may not be the last.</summary>
+    private static bool ExpectsWhole(ParseResult parsed, int? round) => round is null && !parsed.GetValue(Partial);
 
     private static void ExportCode(ParseResult parsed, int? round, string folder)
     {
