@@ -20,7 +20,10 @@ public sealed class GlmTests
     {
         AnalysisResult fit = SmallTable.Fit(family, formula);
         Assert.Equal(1, fit.Terms![^1].Estimate!.Value / estimate, 1e-8);
-        Assert.Equal(1, fit.Terms[^1].StandardError!.Value / error, 1e-6);
+
+        // The counts of both Poisson models are overdispersed.
+        Assert.Equal(1, fit.Terms[^1].StandardError!.Value / (family == "poisson" ? robust : error), 1e-6);
+        Assert.Equal(1, SmallTable.Fit(family, formula, ("robust", "false")).Terms![^1].StandardError!.Value / error, 1e-6);
         Assert.Equal(1, SmallTable.Fit(family, formula, ("robust", "true")).Terms![^1].StandardError!.Value / robust, 1e-6);
         Assert.Equal(1, fit.Statistics!["aic"] / aic, 1e-8);
         Assert.Equal(1, fit.Statistics["nullDeviance"] / nullDeviance, 1e-8);

@@ -47,7 +47,8 @@ internal sealed class NoisyRegression : NoisyComputation<RegressionState, Regres
         var options = GlmOptions.Read(settings);
         ModelFrame frame = options.FrameIn(_study = study);
         Refuse(options.Family != Family.Binomial && options.Family != Family.Gaussian, $"family = {options.Family.Name}");
-        Refuse(options.IsRobust || options.Ridge > 0, options.IsRobust ? "robust or cluster()" : "ridge");
+        Refuse(options.Errors == StandardErrors.Robust, "robust or cluster()");
+        Refuse(options.Ridge > 0, "ridge");
         Refuse(frame.Offsets.Count > 0 || !frame.HasIntercept, frame.HasIntercept ? "offset()" : "the removal of the intercept");
         (_places, _outcome) = ([.. frame.Variables.Select(study.PlaceOf)], study.PlaceOf(frame.Response.Variable));
         int[][] levels = [.. frame.Variables.Select(variable =>

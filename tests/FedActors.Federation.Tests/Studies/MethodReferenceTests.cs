@@ -90,7 +90,7 @@ public sealed class MethodReferenceTests
         bool isClustered = name.Contains("cluster", StringComparison.Ordinal);
         string settings = call[1].Value switch
         {
-            "glm" => $"kind = glm, family = {call[3]}, robust = {(isClustered ? "on" : "off")}",
+            "glm" => $"kind = glm, family = {call[3]}{(isClustered ? "" : ", robust = off")}",
             "coxph" => "kind = cox",
             _ => $"kind = kaplan-meier, grid = 1{(call[4].Success ? $", start-time = {call[4]}" : "")}",
         };

@@ -24,7 +24,7 @@ internal sealed class CommonCox(CoxPlan plan, TimeGrid grid) : IComputation<CoxS
 
     public SumLayout Layout(CoxQuery query) => (query.Step, query.Coefficients.Length) switch
     {
-        (CoxStep.Census, _) => TimeGrid.WithBound(Census.Layout(plan.Frame)),
+        (CoxStep.Census, _) => TimeGrid.WithBound(plan.CensusLayout),
         (CoxStep.Events, int terms) =>
             new SumLayout().Fixed(SumTopic.Events, "events", _strata.Count * query.Intervals)
                 .Exact(SumTopic.Cox, "centre", terms + 1),
@@ -48,7 +48,7 @@ internal sealed class CommonCox(CoxPlan plan, TimeGrid grid) : IComputation<CoxS
 
         if (query.Step == CoxStep.Census)
         {
-            Census.Answer(plan.Frame, data, sum);
+            plan.AnswerCensus(data, sum);
             TimeGrid.AnswerBound(plan.Frame.Times(data), sum);
             return;
         }
@@ -137,6 +137,12 @@ internal sealed class CommonCox(CoxPlan plan, TimeGrid grid) : IComputation<CoxS
     private CoxState ReadCensus(SumReader total)
     {
         CoxState state = plan.ReadCensus(total);
+        if (state.HasRepeats)
+        {
+            throw new AnalysisException("people have several rows (data.csv.group), and their clustered errors need baseline = "
+                + "site. If each person has at most one event, robust = false keeps the common baseline.") { Setting = "baseline" };
+        }
+
         int intervals = grid.Intervals(TimeGrid.ReadBound(total), _strata.Count);
         return state with { Query = state.Query with { Step = CoxStep.Events, Intervals = intervals } };
     }

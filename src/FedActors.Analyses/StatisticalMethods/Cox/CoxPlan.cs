@@ -11,7 +11,11 @@ internal sealed record CoxPlan(ModelFrame Frame, bool IsEfron, TimeGrid? Grid)
 {
     private const double ValueMax = 1e75;
 
-    public bool IsRobust { get; init; }
+    public StandardErrors Errors { get; init; }
+
+    /// <summary>The census counts repeated rows only if they decide on the standard errors.</summary>
+    public SumLayout CensusLayout =>
+        Errors == StandardErrors.AsNeeded ? Census.Layout(Frame).Exact(SumTopic.Cox, "repeats") : Census.Layout(Frame);
 
     /// <summary>The cache key for a site's rows arranged by event time. It is used together with the design matrix.</summary>
     public object Key => (Frame.Formula.Text, Frame.OutcomeLabel, Grid);
@@ -30,13 +34,23 @@ internal sealed record CoxPlan(ModelFrame Frame, bool IsEfron, TimeGrid? Grid)
         }
     }
 
+    public void AnswerCensus(ISiteData data, SumWriter sum)
+    {
+        Census.Answer(Frame, data, sum);
+        if (Errors == StandardErrors.AsNeeded)
+        {
+            sum.Values("repeats")[0] = Clusters.CountRepeats(data);
+        }
+    }
+
     /// <exception cref="AnalysisException">The model cannot be fitted to the data.</exception>
     public CoxState ReadCensus(SumReader total)
     {
         var census = Census.Read(Frame, total);
         var fit = new NewtonFit(new double[census.Coding.Centres.Length]);
         var query = new CoxQuery(CoxStep.Census) { Coding = census.Coding, Coefficients = fit.Trial };
-        return census.OutcomeSum > 0 ? new CoxState(query) { Census = census, Fit = fit }
+        bool hasRepeats = Errors == StandardErrors.AsNeeded && total.Values("repeats")[0] > 0;
+        return census.OutcomeSum > 0 ? new CoxState(query) { Census = census, Fit = fit, HasRepeats = hasRepeats }
             : throw Frame.Formula.Outcome.Error($"no analysed row has the event ({Frame.OutcomeLabel}).");
     }
 }

@@ -66,6 +66,10 @@ internal sealed record CoxState(CoxQuery Query)
 
     public string? StrataWarning { get; init; }
 
+    /// <summary>Whether the census has found people with several rows.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool HasRepeats { get; init; }
+
     public RobustErrors? Robust { get; init; }
 
     /// <summary>The sites whose events contradict the latest coefficients; null if there are none.</summary>

@@ -21,7 +21,7 @@ internal sealed class StratifiedCox(CoxPlan plan) : IComputation<CoxState, CoxQu
 
     public SumLayout Layout(CoxQuery query) => query.Step switch
     {
-        CoxStep.Census => _strata.AddTo(Census.Layout(plan.Frame)),
+        CoxStep.Census => _strata.AddTo(plan.CensusLayout),
         CoxStep.Concordance => new SumLayout().Exact(SumTopic.Cox, "pairs", Concordance.SumCount),
         CoxStep.Robust => new SumLayout().Count(SumTopic.Cox, "clusters")
             .Exact(SumTopic.Cox, "meat", SymmetricSystem.PackedLength(query.Coefficients.Length))
@@ -35,7 +35,7 @@ internal sealed class StratifiedCox(CoxPlan plan) : IComputation<CoxState, CoxQu
     {
         if (query.Step == CoxStep.Census)
         {
-            Census.Answer(plan.Frame, data, sum);
+            plan.AnswerCensus(data, sum);
             _strata.Answer(data, sum);
             return;
         }
@@ -101,7 +101,8 @@ internal sealed class StratifiedCox(CoxPlan plan) : IComputation<CoxState, CoxQu
 
     public AnalysisResult Finish(CoxState state) => CoxResult.Of(plan, state, $"stratified by {_strata.Names}");
 
-    private CoxState Conclude(CoxState state, Concordance? concordance) => !plan.IsRobust ? state.Finished(concordance)
+    private CoxState Conclude(CoxState state, Concordance? concordance) => !plan.Errors.AreRobust(isNeeded: state.HasRepeats)
+        ? state.Finished(concordance)
         : state with { Concordance = concordance, Query = state.Query with { Step = CoxStep.Robust } };
 
     /// <summary>

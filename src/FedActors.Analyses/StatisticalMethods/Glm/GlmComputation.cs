@@ -3,7 +3,7 @@ using FedActors.Analyses.StatisticalMethods.Formulas;
 namespace FedActors.Analyses.StatisticalMethods.Glm;
 
 /// <summary>
-/// Fits a GLM in rounds: counts, least-squares starting values, Newton steps and, if requested, robust standard errors.
+/// Fits a GLM in rounds: counts, least-squares starting values, Newton steps and, if needed, robust standard errors.
 /// </summary>
 internal sealed class GlmComputation(GlmOptions options, ModelFrame frame) : IComputation<GlmState, GlmQuery>
 {

@@ -16,7 +16,7 @@ internal sealed class GlmMethod : IPredictiveMethod
         new("event", "The outcome value that counts as the event, for family = binomial. The default is 1 or \"yes\". For any "
             + "other pair of text values, the default is the second level."),
         new("robust", "Whether standard errors are robust (sandwich, HC0), and clustered by data.csv.group where a site sets "
-            + "it. The default is false."),
+            + "it. By default, they are robust if people have several rows, or if counts are overdispersed."),
         new("ridge", "The strength of the ridge (L2) penalty. The sum of squared coefficients, excluding the intercept, is "
             + "multiplied by this value and added to the deviance. The default is 0."),
     ];
@@ -27,15 +27,11 @@ internal sealed class GlmMethod : IPredictiveMethod
         return options.Formula.Needs($"{options.Family.Title}: {options.Formula.Text}", options.Event);
     }
 
-    public Computation Create(AnalysisSettings settings, Study study)
-    {
-        var options = GlmOptions.Read(settings);
-        return PreparedModel.Of(
-            study, options.FrameIn, frame => Computation.Of(new GlmComputation(options, frame), GlmJson.Default));
-    }
+    public Computation Create(AnalysisSettings settings, Study study) => Create(GlmOptions.Read(settings), study);
 
-    public Computation CreateForFold(AnalysisSettings settings, Study study) =>
-        Create(settings, study.With(Capability.OutcomeCheck, isUsed: false));
+    /// <summary>A fold's model only predicts, so it needs no robust errors.</summary>
+    public Computation CreateForFold(AnalysisSettings settings, Study study) => Create(
+        GlmOptions.Read(settings) with { Errors = StandardErrors.Plain }, study.With(Capability.OutcomeCheck, isUsed: false));
 
     public PredictionKind KindOfPrediction(AnalysisSettings settings) =>
         GlmOptions.Read(settings).Family == Family.Binomial ? PredictionKind.Probability : PredictionKind.Mean;
@@ -48,4 +44,7 @@ internal sealed class GlmMethod : IPredictiveMethod
         return new Predicted(
             [.. design.LinearPredictor(data, fitted.Coefficients).Select(options.Family.Mean)], design.Frame.Outcome(data));
     }
+
+    private static Computation Create(GlmOptions options, Study study) =>
+        PreparedModel.Of(study, options.FrameIn, frame => Computation.Of(new GlmComputation(options, frame), GlmJson.Default));
 }

@@ -72,7 +72,7 @@ internal sealed record NullModel(double Intercept, double Deviance = 0, bool Has
 /// <param name="Divergence">The direction in which the coefficients grow without bound; null if they have converged.</param>
 internal sealed record GlmFit(double Deviance, double Pearson, double[] Information, double[]? Divergence)
 {
-    /// <summary>The cross products of the rows' scores; null unless robust standard errors are requested.</summary>
+    /// <summary>The cross products of the rows' scores; null unless the standard errors are robust.</summary>
     public double[]? Meat { get; init; }
 
     /// <summary>The number of rows minus the number of people.</summary>

@@ -37,6 +37,8 @@ internal sealed class GlmSummary
 
     private bool IsLinear => _options.Family == Family.Gaussian;
 
+    private bool IsRobust => Fit.Meat is not null;
+
     private double ResidualDegreesOfFreedom => Rows - _parameters;
 
     private double Dispersion => IsLinear ? Fit.Deviance / ResidualDegreesOfFreedom : 1;
@@ -54,7 +56,7 @@ internal sealed class GlmSummary
             RatioName = _options.Family.RatioName,
             References = _design.References,
             Statistics = Statistics().Where(each => double.IsFinite(each.Value)).ToDictionary(),
-            Warnings = Warnings(terms).Concat(Clusters.Warnings(Rows, Rows - Fit.Repeats, _options.IsRobust)).ToList()
+            Warnings = Warnings(terms).Concat(Clusters.Warnings(Rows, Rows - Fit.Repeats, IsRobust)).ToList()
                 is { Count: > 0 } warnings ? warnings : null,
             Model = JsonSerializer.SerializeToElement(model, GlmJson.Default.GlmModel),
         };
@@ -132,7 +134,7 @@ internal sealed class GlmSummary
         return new()
         {
             ["rows"] = Rows,
-            ["clusters"] = _options.IsRobust && Fit.Repeats > 0 ? Rows - Fit.Repeats : double.NaN,
+            ["clusters"] = IsRobust && Fit.Repeats > 0 ? Rows - Fit.Repeats : double.NaN,
             ["events"] = IsLinear ? double.NaN : _state.Census!.OutcomeSum,
             ["logLikelihood"] = logLikelihood,
             ["deviance"] = Fit.Deviance,
@@ -151,7 +153,7 @@ internal sealed class GlmSummary
         + "fitted to the complete rows of all sites by maximum likelihood"
         + (_options.Ridge > 0 ? $" with a ridge penalty of {_options.Ridge} on the unstandardised coefficients" : "")
         + $". Wald intervals (95 %) and p-values are based on {(IsLinear ? "Student's t" : "the normal distribution")}"
-        + (!_options.IsRobust ? "." : Fit.Repeats == 0 ? " and robust (HC0) standard errors."
+        + (!IsRobust ? "." : Fit.Repeats == 0 ? " and robust (HC0) standard errors."
             : $" and robust standard errors for {Rows - Fit.Repeats} clusters within sites, with the factor G / (G - 1).");
 
     private IEnumerable<string> Warnings(List<TermEstimate> terms)
@@ -173,12 +175,11 @@ internal sealed class GlmSummary
                 + "the \"ridge\" setting.";
         }
 
-        double pearson = Fit.Pearson / ResidualDegreesOfFreedom;
-        if (_options.Family == Family.Poisson && pearson > 1.2
-            && Distributions.ChiSquaredUpper(Fit.Pearson, ResidualDegreesOfFreedom) < 0.01)
+        if (Overdispersion.IsIn(_options.Family, Fit, _state))
         {
+            double pearson = Fit.Pearson / ResidualDegreesOfFreedom;
             yield return $"Overdispersion: the counts vary {pearson:#,0.0} times as much as the Poisson model assumes. "
-                + (_options.IsRobust ? "The robust standard errors account for this, but the AIC does not."
+                + (IsRobust ? "The robust standard errors account for this, but the AIC does not."
                     : "The intervals are too narrow; set robust = true.");
         }
 

@@ -25,7 +25,7 @@ internal sealed class GlmSums(Family family, Design design, GlmQuery query)
         double[] outcomes = design.Frame.Outcome(data);
         double[] offsets = design.Frame.Offset(data) ?? data.Cached(typeof(GlmSums), () => new double[data.Rows]);
         var block = new RowBlock(design.Columns.Count);
-        int repeats = data.Rows - Clusters.Count(data), terms = design.Columns.Count;
+        int repeats = Clusters.CountRepeats(data), terms = design.Columns.Count;
         double[]? scores = query.Stage == GlmStage.Robust && repeats > 0 ? new double[(data.Rows - repeats) * terms] : null;
         for (int first = 0; first < data.Rows; first += RowBlock.RowsMax)
         {

@@ -1,4 +1,5 @@
 using FedActors.Analyses.Numerics;
+using FedActors.Analyses.StatisticalMethods.Formulas;
 
 namespace FedActors.Analyses.StatisticalMethods.Glm;
 
@@ -106,21 +107,23 @@ internal sealed class NewtonRound
         bool diverges = !IsLinear && point.Decrement < 1e-10 && movement > 1e-3;
         if ((diverges || HasConverged(point, movement)) && _state.Null!.HasConverged)
         {
-            return _state with
-            {
-                Stage = _options.IsRobust ? GlmStage.Robust : GlmStage.Done,
-                Coefficients = PackedMatrix.Add(at, 1, step),
-                Fit = new GlmFit(_total.Values("deviance")[0], _total.Values("pearson")[0], _information, diverges ? step : null)
-                {
-                    Repeats = (long)_total.Values("repeats")[0],
-                },
-            };
+            return Conclude(PackedMatrix.Add(at, 1, step), divergence: diverges ? step : null);
         }
 
         // Limit the step length, because a Newton step can be extremely long if the weights are near 0.
         double movementMax = (100.0 * _state.Census!.Rows) + (4 * PackedMatrix.Form(_state.StartInformation!, at));
         double share = IsLinear || movement <= movementMax ? 1 : Math.Sqrt(movementMax / movement);
         return _state with { Coefficients = PackedMatrix.Add(at, share, step), Previous = point };
+    }
+
+    private GlmState Conclude(double[] coefficients, double[]? divergence)
+    {
+        var fit = new GlmFit(_total.Values("deviance")[0], _total.Values("pearson")[0], _information, divergence)
+        {
+            Repeats = (long)_total.Values("repeats")[0],
+        };
+        bool isRobust = _options.Errors.AreRobust(isNeeded: fit.Repeats > 0 || Overdispersion.IsIn(_options.Family, fit, _state));
+        return _state with { Stage = isRobust ? GlmStage.Robust : GlmStage.Done, Coefficients = coefficients, Fit = fit };
     }
 
     private GlmState InBetterBasis(SymmetricSystem system)

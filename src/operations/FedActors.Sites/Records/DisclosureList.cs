@@ -171,7 +171,8 @@ internal static class DisclosureList
         SumTopic.Events => new(
             SendingRuns.Survival, Hidden, "the size of the times, counts of events and censored rows by time, and log-rank sums"),
         SumTopic.Cox => new(SendingRuns.Cox, Hidden,
-            "the likelihood, sums and products of the terms of rows at risk, counts by risk, and whether the events look sound"),
+            "the likelihood, sums and products of the terms of rows at risk, counts by risk, the number of repeated rows, and "
+            + "whether the events look sound"),
         SumTopic.Reversal => new(
             SendingRuns.Regressions, OwnSlot, "whether this site's outcome looks reversed, if its policy allows own scores"),
         SumTopic.Folds => new(SendingRuns.Validated, Hidden, "the size of each fold, and the other sums again without each fold"),
