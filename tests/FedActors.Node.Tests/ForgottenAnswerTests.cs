@@ -1,4 +1,5 @@
 using FedActors.Sites.Ledgers;
+using Shared.Years;
 
 namespace FedActors.Node.Tests;
 
@@ -36,6 +37,19 @@ public sealed class ForgottenAnswerTests
         ulong[] rows = [1, 2, 3, 4, 5, 6];
 
         Assert.Empty(new ForgottenAnswers(secret: 7, CellMin, later: rows.ToHashSet()).Choose(rows, RowOwners.None));
+    }
+
+    [Theory]
+    [InlineData(30, true), InlineData(52, true), InlineData(150, false)]
+    public void A_site_that_would_keep_no_training_row_refuses_with_the_cause(int patients, bool refuses)
+    {
+        var totals = new YearTotals();
+        using var year = new PlayedYear(seed: 2, totals, smallestSite: patients) { LossRate = 1, AsksForMeans = false };
+
+        year.PlayMonth(1);
+        year.PlayMonth(2);
+
+        Assert.Equal(refuses, totals.Refusals.Any(refusal => refusal.Contains("has lost its record", StringComparison.Ordinal)));
     }
 
     private static HashSet<ulong> HoldBack(ulong[] rows, Random random) =>

@@ -72,7 +72,6 @@ class ClusterRun(Run):
         super().__init__(cluster._program)
         self.name, self._cluster = name, cluster
         self._last, self._answered_at = Progress(0, 0), time.monotonic()
-        self._has_reported_partial = False
 
     def __repr__(self) -> str:
         return f"<ClusterRun {self.name}>"
@@ -121,6 +120,7 @@ class ClusterRun(Run):
     def resume(self) -> None:
         """Continues a paused run."""
         self._ask("resume")
+        self._accepts_partial = False
 
     def stop(self) -> None:
         """Stops the run permanently. Committed rounds are kept."""
@@ -159,7 +159,7 @@ class ClusterRun(Run):
     def _progress_of(self, run: dict[str, Any]) -> Progress:
         is_over = run["phase"] == "ended"
         if is_over and run.get("partial"):
-            self._has_reported_partial = True
+            self._accepts_partial = True
             raise FedActorsError(f"run {self.name}: {run.get('detail')}. export() and load() fetch the partial model.")
         if is_over and run.get("isFailing"):
             raise FedActorsError(f"run {self.name}: {run.get('detail')}")
@@ -192,8 +192,7 @@ class ClusterRun(Run):
         return centres
 
     def _model_options(self) -> list[str]:
-        accepted = ["--partial"] if self._has_reported_partial else []
-        return ["--run", self.name, *accepted, *self._cluster._options]
+        return ["--run", self.name, *self._cluster._options]
 
     def _ask(self, *arguments: str) -> Any:
         return self._cluster._ask(*arguments, "--run", self.name)

@@ -72,10 +72,10 @@ class LocalRun(Run):
         measured = {name: summary.get(name) for name in ("loss", "accuracy", "measuredOn", "metrics", "namedMetrics")}
         return figures(measured)
 
-    def export(self, to: FilePath, format: str | None = None) -> Path:
+    def export(self, to: FilePath, format: str | None = None, *, partial: bool = False) -> Path:
         if format == "safetensors" or (format is None and Path(to).suffix == ".safetensors"):
             return copy_whole(self._model_file(), Path(to))
-        return super().export(to, format)
+        return super().export(to, format, partial=partial)
 
     def log(self) -> str:
         """Returns the warnings, errors and script output so far."""

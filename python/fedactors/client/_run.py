@@ -28,6 +28,8 @@ class Run(abc.ABC):
 
     def __init__(self, program: Program) -> None:
         self._program = program
+        # A caller who has been told that the result is partial, and then exports it, wants that model.
+        self._accepts_partial = False
 
     def follow(self: AnyRun, *, progress: bool = True, timeout: float | None = None) -> AnyRun:
         """Shows a progress bar until the run has ended. Raises FedActorsError if it fails.
@@ -71,10 +73,11 @@ class Run(abc.ABC):
             raise FedActorsError(f"the run has no fitted analysis named {name!r}. Those with terms are {list(fitted)}.")
         return table([flat(term) for term in fitted[name]], ["name"])
 
-    def export(self, to: FilePath, format: str | None = None) -> Path:
+    def export(self, to: FilePath, format: str | None = None, *, partial: bool = False) -> Path:
         """Writes the run's model (its best one, with run.best-by) as safetensors, onnx or peft, like fedactors model export."""
         chosen = ["--format", format] if format else []
-        self._program.ask("model", "export", *self._model_options(), "--to", os.fspath(to), *chosen)
+        accepted = ["--partial"] if partial or self._accepts_partial else []
+        self._program.ask("model", "export", *self._model_options(), "--to", os.fspath(to), *chosen, *accepted)
         return Path(to)
 
     def load(self, model: Any) -> Any:

@@ -58,7 +58,7 @@ internal static class ModelExportCommand
         exporter.RequireDestination();
         if (ModelSource.IsNamed(parsed))
         {
-            return exporter.Export(ModelSource.Open(parsed));
+            return ExportFile(ModelSource.Open(parsed));
         }
 
         exporter.RequireFormatFor(round);
@@ -66,21 +66,32 @@ internal static class ModelExportCommand
         {
             string file = SiteModelChoice.FindFile(site, parsed.GetValue(Options.Run));
             Terminal.Errors.Note($"exporting this site's own file {file}");
-            return exporter.Export(SavedModel.Open(file));
+            return ExportFile(SavedModel.Open(file));
         }
 
         using ClusterConnection cluster = KitOptions.Open(parsed);
         using ClusterRun run = cluster.Attach(parsed);
-        if (ExpectsWhole(parsed, round) && Path.Exists(destination) && run.FetchStatus().Partial is { } cause)
-        {
-            throw new PartialResultException($"run {run.Name} has only a partial result ({cause}), so {destination} was not "
-                + "replaced. To replace it anyway, add --partial.");
-        }
-
+        KeepWhole(parsed, round, destination, () => run.FetchStatus().Partial);
         return exporter.Export(run, round);
+
+        ExportedModel ExportFile(SavedModel model)
+        {
+            KeepWhole(parsed, round, destination, () => model.Card.Partial);
+            return exporter.Export(model);
+        }
     }
 
-    /// <summary>Whoever names a round knows that it may not be the last.</summary>
+    /// <summary>Refuses to replace a file with a partial model that the user has not asked for.</summary>
+    private static void KeepWhole(ParseResult parsed, int? round, string destination, Func<string?> findPartialCause)
+    {
+        if (ExpectsWhole(parsed, round) && Path.Exists(destination) && findPartialCause() is { } cause)
+        {
+            throw new PartialResultException($"the model is only a partial result ({cause}), so {destination} was not replaced. "
+                + "To replace it anyway, add --partial.");
+        }
+    }
+
+    /// <summary>An explicit --round accepts a partial model.</summary>
     private static bool ExpectsWhole(ParseResult parsed, int? round) => round is null && !parsed.GetValue(Partial);
 
     private static void ExportCode(ParseResult parsed, int? round, string folder)

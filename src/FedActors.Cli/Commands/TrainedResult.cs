@@ -18,8 +18,9 @@ internal static class TrainedResult
             .And("rounds", run.Committed).And("partial", run.Partial).And("summary", ToJson(summary))
             .AddVerdict(run.Predecessor, run.Verdict)
             .And("files", written.Length > 0 ? JsonAnswer.List(written, file => file) : null);
+        var export = new NextStep.ExportModel(IsPartial: run.Partial is not null);
         string fetch = model is not null ? $"Model: {model}"
-            : $"To fetch the model: {CommandText.Of("model", "export", "--run", run.RunId, "--to", "model.safetensors")}";
+            : $"To fetch the model: {CommandText.Of([.. export.ListArguments(run.RunId)])}";
         string[] saved = pages.Length > 0 ? [$"Written: {string.Join(", ", pages)}"] : [];
         IEnumerable<string> quality = parsed.IsBrief ? StudyText.Summarise(summary) : StudyText.Lines(summary);
         IEnumerable<string> lines = [.. quality, "", .. VerdictText.ListLines(run), fetch, .. saved];

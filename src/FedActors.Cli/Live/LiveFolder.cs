@@ -72,7 +72,7 @@ internal sealed class LiveFolder : Session
     private (StoredStudy? Study, ScoredNetwork? Network, SavedRun? Files) Fetch(
         ClusterConnection cluster, RunStatus status, string output, CancellationToken stop)
     {
-        EarlierModel.SetAside(output);
+        LiveOutput.SetModelAside(output);
         if (status.Phase != RunPhase.Ended)
         {
             return default;

@@ -100,7 +100,7 @@ internal sealed class LiveTraining(
         // An earlier file that this run replaces must stay until then, because the new one gets its access.
         if (run.Committed == 0)
         {
-            EarlierModel.SetAside(output);
+            LiveOutput.SetModelAside(output);
         }
 
         if (!isMeasured)

@@ -36,7 +36,7 @@ internal partial record Finding
 
         public override string Describe() =>
             $"the record of earlier runs is lost or out of date at {string.Join(", ", Sites)}. Earlier models may have been "
-            + "trained on the test rows there, and from now on the node holds back a few rows from each exact run.";
+            + "trained on the test rows there, and from now on the node holds back some rows from each exact run.";
     }
 
     /// <summary>Nodes cannot tell which of their rows they have seen before.</summary>

@@ -112,12 +112,12 @@ internal sealed class Election(AutomaticTraining may, TrainingControl control, i
         int left = control.Missing!.Where(site => unheard.Contains(site.Site)).Min(site => site.Since);
         double risk = left - 1 - earlier.Round > StepKind.PatienceMin
             ? RiskOnceSettled
-            : RiskWhileLearning * EstimateDifference(unheard);
+            : RiskWhileLearning * EstimateDissimilarity(unheard);
         return share * risk * Math.Clamp(first - reached, 0, loss);
     }
 
-    /// <summary>Returns the share of what some sites teach that the others do not teach too; 1 if that is unknown.</summary>
-    private double EstimateDifference(int[] sites)
+    /// <summary>Returns the expected dissimilarity of some sites' updates to the others'; 1 if that is unknown.</summary>
+    private double EstimateDissimilarity(int[] sites)
     {
         if (control.Likeness is not { } likeness || control.Protection?.Classes is not null)
         {

@@ -225,7 +225,9 @@ public sealed record RunOptions : RoundOptions, IScheduleFactory
     /// With differential privacy, all updates have weight 1, because the noise is calibrated to that weight. The same holds
     /// with a robust rule, because attackers could otherwise gain weight by overstating their example counts.
     /// </remarks>
-    internal override long WeightOf(IUpdateWeighting weighting, long examples) => Privacy is not null || Rule is not null ? 1
+    internal bool HasEqualWeights => Privacy is not null || Rule is not null;
+
+    internal override long WeightOf(IUpdateWeighting weighting, long examples) => HasEqualWeights ? 1
         : base.WeightOf(weighting, Math.Min(examples, Encryption?.WeightMax ?? examples));
 
     Schedule? IScheduleFactory.CreateSchedule(RunMachine run) => this switch

@@ -30,7 +30,8 @@ internal sealed class SessionTraining
         bool needsSlot = plan.Work is SessionWork.Training;
         ITrainer own = needsSlot && machine.CanSlow ? new EmulatedTrainer(_task.Trainer, machine, node.Time) : _task.Trainer;
         bool isAdapted = plan.Options.Federation.Model.IsAdapted;
-        ITrainer guarded = isAdapted ? new ExactWeightTrainer(guard.Protect(own), guard.Metrics) : guard.Protect(own);
+        bool needsWeight = isAdapted && !plan.Options.Federation.Run.HasEqualWeights;
+        ITrainer guarded = needsWeight ? new ExactWeightTrainer(guard.Protect(own), guard.Metrics) : guard.Protect(own);
         Trainer = new TimedTrainer(guarded, run.Log, node.Time, guard.Metrics) { IgnoresLimits = isAdapted };
         ISiteWork site = wait.Watch(
             guard.CreateCentre(needsSlot ? new QueuedTrainer(Trainer, node.Slots, wait, run.Lane.Name, run.Log) : Trainer));

@@ -29,13 +29,13 @@ internal sealed class PlayedYear : IDisposable
     private readonly (PlayedSite Site, YearAudit Audit)[] _sites;
     private readonly List<string> _models = [];
 
-    public PlayedYear(int seed, YearTotals totals)
+    public PlayedYear(int seed, YearTotals totals, int smallestSite = 150)
     {
         (_random, _totals) = (new(seed), totals);
         (PlayedSite, YearAudit) Open(string name, int patients, int admissions) => (
             new(_folder, name, new(new(_random.Next()), patients, admissions, hasKey: seed % 2 == 0), hasKey: seed % 2 == 0),
             new($"year {seed}, {name}", totals));
-        _sites = [Open("island", 150, 3), Open("north", 600, 40), Open("south", 300, 40)];
+        _sites = [Open("island", smallestSite, 3), Open("north", 600, 40), Open("south", 300, 40)];
     }
 
     /// <summary>The chance that a site loses its state in a month.</summary>

@@ -70,8 +70,8 @@ internal static class Clusters
     public static IEnumerable<string> Warnings(long rows, long clusters, bool isRobust) =>
         clusters < rows && !isRobust
             ? ["Some people have several rows (data.csv.group), but the standard errors treat all rows as "
-            + "independent. Set robust = true."]
-        : clusters < Math.Min(rows, EnoughClusters)
+            + "independent. Repeat the analysis without robust = false."]
+        : isRobust && clusters < EnoughClusters
             ? [$"With only {clusters} clusters, robust standard errors are often too small."]
         : [];
 }

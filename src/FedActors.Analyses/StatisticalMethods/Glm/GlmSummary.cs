@@ -180,7 +180,7 @@ internal sealed class GlmSummary
             double pearson = Fit.Pearson / ResidualDegreesOfFreedom;
             yield return $"Overdispersion: the counts vary {pearson:#,0.0} times as much as the Poisson model assumes. "
                 + (IsRobust ? "The robust standard errors account for this, but the AIC does not."
-                    : "The intervals are too narrow; set robust = true.");
+                    : "The intervals are too narrow; repeat the analysis without robust = false.");
         }
 
         if (IsLinear && Fit.Deviance <= 1e-20 * _state.Null!.Deviance)

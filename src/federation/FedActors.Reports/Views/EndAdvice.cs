@@ -52,7 +52,8 @@ internal sealed class EndAdvice(RunRecord record, FederationOptions? options, in
 
         if (record.FindPartialCause(committed) is not null)
         {
-            return $"{new NextStep.ExportModel()} fetches the partial model. For a complete one: {AdviseContinuing()}";
+            var export = new NextStep.ExportModel(IsPartial: true);
+            return $"{export} fetches the partial model. For a complete one: {AdviseContinuing()}";
         }
 
         return AdviseContinuing();

@@ -72,10 +72,10 @@ internal abstract record NextStep
         public override IReadOnlyList<string> ListArguments(string run) => ["results", "--run", OtherRun ?? run, "--wait"];
     }
 
-    public sealed record ExportModel : NextStep
+    public sealed record ExportModel(bool IsPartial = false) : NextStep
     {
         public override IReadOnlyList<string> ListArguments(string run) =>
-            ["model", "export", "--run", run, "--to", "model.safetensors"];
+            ["model", "export", "--run", run, .. IsPartial ? ["--partial"] : (string[])[], "--to", "model.safetensors"];
     }
 
     public sealed record StartNextRun : NextStep

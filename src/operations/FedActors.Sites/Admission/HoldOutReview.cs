@@ -34,6 +34,7 @@ internal sealed class HoldOutReview(SiteLedgers ledgers, NodeOptions options, bo
         return kept;
     }
 
+    /// <exception cref="DataRequestException">No training row would remain.</exception>
     private Side[] HideFromForgotten(ulong[] rows, Side[] sides)
     {
         if (ledgers.Record(options).FindForgotten(options.Rules.CellMin) is not { } forgotten)
@@ -44,6 +45,12 @@ internal sealed class HoldOutReview(SiteLedgers ledgers, NodeOptions options, bo
         HashSet<ulong> Choose(Side side) =>
             forgotten.Choose([.. rows.Where((_, row) => sides[row] == side)], ledgers.Rows(options).Owners);
         HashSet<ulong> withheld = [.. Choose(Side.Training), .. Choose(Side.Test)];
-        return [.. rows.Zip(sides, (row, own) => withheld.Contains(row) ? Side.Withheld : own)];
+        Side[] kept = [.. rows.Zip(sides, (row, own) => withheld.Contains(row) ? Side.Withheld : own)];
+        if (sides.Contains(Side.Training) && !kept.Contains(Side.Training))
+        {
+            throw new DataRequestException("this site", $"it {ForgottenAnswers.TooFewRows}.", $"it {ForgottenAnswers.TooFewRows}.");
+        }
+
+        return kept;
     }
 }

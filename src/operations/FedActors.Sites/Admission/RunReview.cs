@@ -153,6 +153,7 @@ internal sealed class RunReview(SiteContext site, string lane, ILogger log, Code
             || NodeFailures.FindShortage(error) is not null)
         {
             data?.Dispose();
+            _claim?.Dispose();
             return new(run, description, options) { Refusal = RunRefusal.OfData(error, options.Rules) };
         }
     }
@@ -413,8 +414,7 @@ internal sealed class RunReview(SiteContext site, string lane, ILogger log, Code
 
     private static RunRefusal RefuseBesideForgotten(string? filter)
     {
-        const string Cause = "has lost its record of earlier runs, and has too few rows to keep this run apart from those. "
-            + "Add rows, or use a project with close-questions = record";
+        const string Cause = ForgottenAnswers.TooFewRows;
         return new(DeclineCause.Policy, filter is null ? $"it {Cause}" : FilterRefused, $"this site {Cause}");
     }
 

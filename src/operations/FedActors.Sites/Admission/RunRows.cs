@@ -37,7 +37,7 @@ internal sealed class RunRows(RecognisedRows rows, RowChanges changes)
         if (_lostRun is not null)
         {
             yield return $"this site has answered run {SafeText.Line(_lostRun)}, but the node's state has no record of it: the "
-                + "state was lost, or restored from an older backup. The node takes part, but from now on holds back a few rows "
+                + "state was lost, or restored from an older backup. The node takes part, but from now on holds back some rows "
                 + "to keep its answers apart from the forgotten ones, and counts no row as unseen by their models. A backup "
                 + "cannot end that, because it lacks this run. A project with close-questions = record gets exact answers";
         }

@@ -9,6 +9,9 @@ namespace FedActors.Sites.Ledgers;
 /// <param name="later">The rows that have come after the loss. A set of only such rows needs no protection.</param>
 internal sealed class ForgottenAnswers(ulong secret, int cellMin, IReadOnlySet<ulong> later)
 {
+    public const string TooFewRows = "has lost its record of earlier runs, and has too few rows to keep this run apart from "
+        + "those. Add rows, or use a project with close-questions = record";
+
     /// <summary>At most one of this many choices leaves rows that are close to a forgotten answer's.</summary>
     private const int Odds = 1_000_000;
 
