@@ -40,7 +40,7 @@ public sealed class ForgottenAnswerTests
     }
 
     [Theory]
-    [InlineData(30, true), InlineData(52, true), InlineData(150, false)]
+    [InlineData(30, true), InlineData(46, true), InlineData(150, false)]
     public void A_site_that_would_keep_no_training_row_refuses_with_the_cause(int patients, bool refuses)
     {
         var totals = new YearTotals();

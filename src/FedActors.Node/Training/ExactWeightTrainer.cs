@@ -6,7 +6,7 @@ namespace FedActors.Node.Training;
 /// </summary>
 internal sealed class ExactWeightTrainer(ITrainer client, MetricsPolicy metrics) : ITrainer
 {
-    private const string Reason = "the client's weight is below node.policy.cell-min, so it cannot leave the site. If it counts "
+    private const string Reason = "the reported weight is below node.policy.cell-min, so it cannot leave the site. If it counts "
         + "batches or steps, set trainer.weight-scale = 1000 at every site; a common factor does not change the weighted mean";
 
     public long Examples => client.Examples;
