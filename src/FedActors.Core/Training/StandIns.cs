@@ -26,9 +26,15 @@ internal static class StandIns
             return evidence.Swing;
         }
 
-        // One step can undo several, so their changes add up like independent errors.
         double step = Math.Log(ValidationScore.Pool([now]) / ValidationScore.Pool([before]));
-        return double.IsFinite(step) ? double.Hypot(step, Persistence * (evidence.Swing ?? 0)) : evidence.Swing;
+        if (!double.IsFinite(step))
+        {
+            return evidence.Swing;
+        }
+
+        // One step can undo several rises, so they add up like independent errors. A steady fall predicts only its own size.
+        double earlier = Persistence * (evidence.Swing ?? 0);
+        return step > 0 ? double.Hypot(step, earlier) : Math.Max(-step, earlier);
     }
 
     /// <summary>
