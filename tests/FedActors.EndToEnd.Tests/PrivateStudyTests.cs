@@ -148,7 +148,9 @@ public sealed class PrivateStudyTests : IDisposable
         _banks.Node(2, Budget, Offer);
         string detail = Text(_banks.Run("blind", Noisy, "declined"), "detail");
         Assert.Matches("node-1.*node-2.*must declare its columns in data.schema", detail);
-        Assert.DoesNotContain("node-0", detail, StringComparison.Ordinal);
+
+        // The first site's policy accepts the run. It may still find that it cannot train before the run has ended.
+        Assert.DoesNotMatch("node-0[^.]*policy", detail);
 
         _banks.Run("declared", $"{Noisy}, {Schema}, data.test-share = 0, run.uploads-min = 3");
 
