@@ -173,9 +173,13 @@ class BroughtClientTests(InFolder):
         self.assertRegex(output, r"metrics: test_accuracy 0\.8750 on the test data of 2 sites, the model of round 3")
         self.assertNotRegex(output, "400 (test )?rows")
 
-        output = self.send_script("small", steps=4)
+        output = self.send_script("small", steps=1)
         self.assertNotIn("0.8750", output)
         self.assertIn("NUM_STEPS_CURRENT_ROUND", output)
+
+        output = self.send_script("light", steps=4)
+        self.assertRegex(output, "trainer.weight-scale = 1000.*has failed")
+        self.assertNotIn("attempt 5", output)
 
         self.assertIn("node.policy.other-versions = true", self.send_script("pinned", version="<1"))
         for site in "north", "south":

@@ -20,6 +20,6 @@ internal sealed class ExactWeightTrainer(ITrainer client, MetricsPolicy metrics)
         // A site that withholds every count has chosen equal weights.
         bool losesWeight = outcome is TrainingOutcome.Trained { Examples: var weight }
             && metrics.Allows(SiteMetrics.Examples) && metrics.Release(weight) != weight;
-        return losesWeight ? new TrainingOutcome.Failed(Reason) : outcome;
+        return losesWeight ? new TrainingOutcome.Failed(Reason) { Failure = NodeFailure.Trainer } : outcome;
     }
 }
