@@ -153,8 +153,14 @@ internal sealed class GlmSummary
         + "fitted to the complete rows of all sites by maximum likelihood"
         + (_options.Ridge > 0 ? $" with a ridge penalty of {_options.Ridge} on the unstandardised coefficients" : "")
         + $". Wald intervals (95 %) and p-values are based on {(IsLinear ? "Student's t" : "the normal distribution")}"
-        + (!IsRobust ? "." : Fit.Repeats == 0 ? " and robust (HC0) standard errors."
-            : $" and robust standard errors for {Rows - Fit.Repeats} clusters within sites, with the factor G / (G - 1).");
+        + $"{DescribeRobustErrors()}.";
+
+    private string DescribeRobustErrors() => (IsRobust, Fit.Repeats) switch
+    {
+        (false, _) => "",
+        (true, 0) => " and robust (HC0) standard errors",
+        _ => $" and robust standard errors for {Rows - Fit.Repeats} clusters within sites, with the factor G / (G - 1)",
+    };
 
     private IEnumerable<string> Warnings(List<TermEstimate> terms)
     {
