@@ -13,6 +13,7 @@ namespace FedActors.EndToEnd.Tests;
 public sealed class AdapterClusterTests
 {
     private const int Sites = 3, Rounds = 3;
+    private const string OneRoundAtOneSite = "run { rounds = 1, cohort = 1, uploads-min = 1, members-min = 1 }, data.centres = 3";
 
     [Theory]
     [InlineData("flower")]
@@ -55,16 +56,26 @@ public sealed class AdapterClusterTests
     }
 
     [Fact]
-    public void A_weight_below_the_threshold_is_declined_until_a_common_factor_keeps_it()
+    public void A_weight_below_the_threshold_is_declined_with_the_setting_that_keeps_it()
     {
         using var cluster = new Cluster("");
-        (_, string[] own) = Prepare(
-            cluster, AdaptedApps.Nvflare, "run { rounds = 1, cohort = 1, uploads-min = 1, members-min = 1 }, data.centres = 3");
+        (_, string[] own) = Prepare(cluster, AdaptedApps.Nvflare, OneRoundAtOneSite);
         Site seed = cluster.Seed();
 
         // A site's weight is one more than its number.
         cluster.Node(1, own);
+
         seed.Await("slot-ended", line => $"{line}".Contains("trainer.weight-scale", StringComparison.Ordinal));
+        Assert.Equal(0, seed.Until("run-ended").GetProperty("rounds").GetInt32());
+    }
+
+    [Fact]
+    public void A_common_factor_keeps_a_weight_below_the_threshold()
+    {
+        using var cluster = new Cluster("");
+        (_, string[] own) = Prepare(cluster, AdaptedApps.Nvflare, OneRoundAtOneSite);
+        Site seed = cluster.Seed();
+
         cluster.Node(2, [.. own, "trainer.weight-scale=1000"]);
         seed.Until("run-ended");
 
