@@ -45,6 +45,46 @@ public sealed class PostgresBlobsTests : BlobStoreContract, IDisposable
     }
 
     [Fact]
+    public void Large_blob_is_committed_in_batches_and_is_invisible_until_the_last()
+    {
+        _ground.Schema.Execute("""
+            create function refuse() returns trigger language plpgsql as 'begin raise exception ''cut''; end';
+            create trigger refuse before insert on blob_chunks for each row when (new.number = 4) execute function refuse()
+            """);
+        byte[] bytes = Bytes(9 << 19);
+        var digest = Sha256Digest.Of(bytes);
+        Assert.NotNull(Record.Exception(() => Blobs.Put(digest, stream => stream.Write(bytes))));
+
+        using (NpgsqlConnection connection = _ground.Schema.Connect())
+        {
+            using var count = new NpgsqlCommand("select count(*) from blob_chunks", connection);
+            Assert.InRange((long)count.ExecuteScalar()!, 1, 4);
+        }
+
+        Assert.False(_ground.First.HasBlob(digest));
+        Assert.Empty(_ground.First.ListBlobs());
+        Assert.Null(Another().Find(digest));
+
+        _ground.Schema.Execute("drop trigger refuse on blob_chunks");
+        Blobs.Put(digest, stream => stream.Write(bytes));
+        Assert.True(_ground.First.IsWhole(digest));
+    }
+
+    [Fact]
+    public void Abandoned_upload_is_deleted_by_a_later_one()
+    {
+        _ground.Schema.Execute("insert into blobs values (sha256('left'), -1, now() - interval '2 hours')");
+        _ground.Schema.Execute("insert into blobs values (sha256('under way'), -1, now())");
+        byte[] bytes = Bytes(3 << 19);
+
+        Blobs.Put(Sha256Digest.Of(bytes), stream => stream.Write(bytes));
+
+        using NpgsqlConnection connection = _ground.Schema.Connect();
+        using var kept = new NpgsqlCommand("select bool_and(digest = sha256('under way')) from blobs where length < 0", connection);
+        Assert.Equal(true, kept.ExecuteScalar());
+    }
+
+    [Fact]
     public void Torn_copy_in_the_cache_is_fetched_again()
     {
         using var cache = new TemporaryDirectory();

@@ -3,10 +3,11 @@ using System.Data.Common;
 
 namespace FedActors.Storage.Postgres;
 
-/// <summary>Stores each blob atomically as 1 MiB rows in one transaction, and caches blobs as local files.</summary>
+/// <summary>Stores each blob as 1 MiB rows, and caches blobs as local files.</summary>
+/// <remarks>A blob that <see cref="PostgresBlobUpload"/> has not completed has a negative length, and does not count.</remarks>
 internal sealed class PostgresBlobs(PostgresDatabase database, BlobCache cache) : IBlobStore
 {
-    private const int ChunkBytes = 1 << 20;
+    public const int ChunkBytes = 1 << 20;
 
     public void Put(Sha256Digest digest, Action<Stream> write)
     {
@@ -17,10 +18,13 @@ internal sealed class PostgresBlobs(PostgresDatabase database, BlobCache cache) 
         }
 
         using FileStream file = cache.Open(digest, write);
-        string doing = $"storing blob {digest.Short}";
-        _ = file.Length <= ChunkBytes
-            ? database.Write(doing, session => StoreSmall(session, digest, file))
-            : database.Together(doing, session => Store(session, digest, file));
+        if (file.Length <= ChunkBytes)
+        {
+            database.Write($"storing blob {digest.Short}", session => StoreSmall(session, digest, file));
+            return;
+        }
+
+        new PostgresBlobUpload(database, digest, file).Run();
     }
 
     /// <exception cref="MalformedInputException">The stored bytes are damaged.</exception>
@@ -67,7 +71,8 @@ internal sealed class PostgresBlobs(PostgresDatabase database, BlobCache cache) 
     }
 
     public IReadOnlyList<Sha256Digest> List() => database.Do(
-        "listing the blobs", session => session.Rows(row => new Sha256Digest(row.GetFieldValue<byte[]>(0)), "select digest from blobs"));
+        "listing the blobs",
+        session => session.Rows(row => new Sha256Digest(row.GetFieldValue<byte[]>(0)), "select digest from blobs where length >= 0"));
 
     public bool IsWhole(Sha256Digest digest)
     {
@@ -82,8 +87,9 @@ internal sealed class PostgresBlobs(PostgresDatabase database, BlobCache cache) 
         return new Sha256Digest(hash.Hash) == digest;
     }
 
-    private bool Holds(Sha256Digest digest) => database.Do(
-        $"looking for blob {digest.Short}", session => session.Scalar("select 1 from blobs where digest = $1", digest)) is not null;
+    public bool Holds(Sha256Digest digest) => database.Do(
+        $"looking for blob {digest.Short}",
+        session => session.Scalar("select 1 from blobs where digest = $1 and length >= 0", digest)) is not null;
 
     /// <summary>A single-chunk blob needs only one statement and no explicit transaction.</summary>
     private static bool StoreSmall(SqlSession session, Sha256Digest digest, FileStream file)
@@ -99,26 +105,6 @@ internal sealed class PostgresBlobs(PostgresDatabase database, BlobCache cache) 
             digest, file.Length, bytes) > 0;
     }
 
-    private static bool Store(SqlSession session, Sha256Digest digest, FileStream file)
-    {
-        int added = session.Execute("insert into blobs (digest, length, stored_at) values ($1, $2, clock_timestamp()) on conflict do nothing", digest, file.Length);
-        if (added == 0)
-        {
-            return false;
-        }
-
-        // Use one statement per chunk, because sending a whole model in one statement could exceed the statement timeout on a
-        // slow network.
-        file.Position = 0;
-        var chunk = new byte[ChunkBytes];
-        for (int number = 0; file.ReadAtLeast(chunk, chunk.Length, throwOnEndOfStream: false) is var length and > 0; number++)
-        {
-            session.Execute("insert into blob_chunks (digest, number, bytes) values ($1, $2, $3)", digest, number, new ReadOnlyMemory<byte>(chunk, 0, length));
-        }
-
-        return true;
-    }
-
     /// <summary>Reads a blob chunk by chunk from one snapshot of the store. Returns false if the blob does not exist.</summary>
     private bool Fetch(Sha256Digest digest, Stream destination)
     {
@@ -127,7 +113,7 @@ internal sealed class PostgresBlobs(PostgresDatabase database, BlobCache cache) 
 
         bool Read(SqlSession session)
         {
-            if (session.Scalar("select length from blobs where digest = $1", digest) is not long length)
+            if (session.Scalar("select length from blobs where digest = $1 and length >= 0", digest) is not long length)
             {
                 return false;
             }

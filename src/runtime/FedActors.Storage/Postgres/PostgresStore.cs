@@ -41,9 +41,7 @@ internal sealed class PostgresStore : FederationStore
 
     public override IReadOnlyList<Sha256Digest> ListBlobs() => _blobs.List();
 
-    public override bool HasBlob(Sha256Digest blob) =>
-        Database.Do($"looking for blob {blob.Short}",
-            session => session.Scalar("select 1 from blobs where digest = $1", blob)) is not null;
+    public override bool HasBlob(Sha256Digest blob) => _blobs.Holds(blob);
 
     public override bool IsWhole(Sha256Digest blob) => _blobs.IsWhole(blob);
 
