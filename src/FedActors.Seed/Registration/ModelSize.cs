@@ -7,6 +7,24 @@ namespace FedActors.Seed.Registration;
 internal static class ModelSize
 {
     /// <exception cref="MalformedInputException">The model is too large.</exception>
+    public static void Require(FederationOptions options)
+    {
+        try
+        {
+            Require(options.Run, SeedTask.Create(options));
+        }
+        catch (Exception error) when (error is ArgumentException or OverflowException)
+        {
+            throw new MalformedInputException($"run {options.Name}", error.Message);
+        }
+        catch (OutOfMemoryException)
+        {
+            throw new MalformedInputException($"run {options.Name}",
+                "its model does not fit into the seed node's memory. Give the seed node more memory, or choose a smaller model.");
+        }
+    }
+
+    /// <exception cref="MalformedInputException">The model is too large.</exception>
     public static void Require(RunOptions run, SeedTask task)
     {
         run.ForModel(task.Shape.Dimension);

@@ -49,7 +49,7 @@ internal static class StartedRuns
                 : throw new MalformedInputException("model.shape-only", "the sites of this run do not agree on columns.");
         }
 
-        ModelSize.Require(options.Run, SeedTask.Create(options));
+        ModelSize.Require(options);
         return options;
     }
 

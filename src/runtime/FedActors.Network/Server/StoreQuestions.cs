@@ -87,6 +87,12 @@ internal sealed class StoreQuestions(ISeedView view)
         {
             return await Task.Run(ask, CancellationToken.None);
         }
+        catch (Exception error) when (error is ArgumentException or ArithmeticException or OutOfMemoryException)
+        {
+            // The store has not failed, and the same request would fail again.
+            return (null, new Problem(
+                500, Reasons.InternalError, $"The seed node cannot answer this request: {error.Message}", Retryable: false));
+        }
         catch (Exception error) when (error is not OperationCanceledException)
         {
             return (null, Unavailable($"The seed node cannot answer now: {error.Message}"));
