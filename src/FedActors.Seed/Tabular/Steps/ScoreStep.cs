@@ -54,7 +54,7 @@ internal sealed class ScoreStep(StepContext run, RunTables tables) : IRunStep
         bool isMasked = run.Options.Run.Encryption is not null;
         bool asksAll = (isMasked && last.Metrics.TestedSites is not null) || HasInheritedTables();
         ClientId[] sites = [.. connected.Where(site => asksAll || tables.Reports.IsAsking(site))];
-        if (isMasked ? connected.Length > 0 && sites.Length == 0 : sites.Length < SecAggSetting.CohortMin)
+        if (sites.Length == 0 && (connected.Length > 0 || !isMasked))
         {
             return;
         }
@@ -64,6 +64,12 @@ internal sealed class ScoreStep(StepContext run, RunTables tables) : IRunStep
             await EvaluateAsync(sites, last.ClosedAt - last.StartedAt, cancellation);
         (string, JudgedModel)[] named = [.. evaluated.Select(site => (run.Sites.NameOf(site.Key), site.Value))];
         StoredChecks.Save(run.Store, run.Name, StoredChecks.Load(run.Store, run.Name).Add(named));
+        if (!isMasked && sites.Length < SecAggSetting.CohortMin)
+        {
+            // So few sites report singly. The wait has kept the next run from replacing this one before they did.
+            return;
+        }
+
         int exported = (last.Best?.Round ?? last.Round).Value;
         var sum = ScoreSum.Plan(run.Options.Run, evaluated, run.Store.Reports.Of(run.Name), exported);
         if (sum.Problem is null)
