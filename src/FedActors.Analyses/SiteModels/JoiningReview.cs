@@ -86,8 +86,10 @@ internal sealed class JoiningReview(ModelRows rows, RowSplit split, OwnFit own, 
             }
         }
 
+        string why = $"It gives the global model a weight of {100 * blend.GlobalWeight:0} %, after shifting it to this site's level.";
+        bool trails = tested is not null && (tested.LeadsBlend(tested.Global) || tested.LeadsBlend(tested.Own));
         return (SiteModelKind.Combined,
-            $"It gives the global model a weight of {100 * blend.GlobalWeight:0} %, after shifting it to this site's level.");
+            trails ? $"{why} Another model scores better on the test rows, but they do not show a clear lead." : why);
     }
 
     private IEnumerable<string> ListWarnings(Trial? tested)
@@ -131,6 +133,8 @@ internal sealed class JoiningReview(ModelRows rows, RowSplit split, OwnFit own, 
         public PairedScore[] GlobalAgainstOwn => field ??= Pair(Global, Own);
 
         public PairedScore[] Pair(HeldOut first, HeldOut second) => OwnModelComparison.Pair(first, second, People);
+
+        public bool LeadsBlend(HeldOut other) => Pair(other, Combined)[^1] is var error && error.First < error.Second;
 
         public bool BeatsBlend(HeldOut other) =>
             Pair(other, Combined)[^1] is { Sign: > 0 } error && error.First < (1 - GainMin) * error.Second;

@@ -373,7 +373,7 @@ internal sealed class RunPage(SeedView view, RunProgress shown, InactiveRuns ina
             IsLate = look.Late.Contains(member.Client),
             Status = status,
             SlowCause = share?.SlowCause,
-            IsStraggler = share?.State?.Kind == IncidentKind.Straggler,
+            IsStraggler = share?.State?.Kind == IncidentKind.Straggler && status.Attention == Attention.Warning,
 
             // Without an account, a registered site may never have been in the run.
             HasOutage = share?.State is { IsOutage: true }
