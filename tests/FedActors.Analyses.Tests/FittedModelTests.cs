@@ -91,11 +91,11 @@ public sealed class FittedModelTests : IDisposable
     [InlineData(1000, 1, "scale(z)")]
     [InlineData(1, 0, "ns(z, knots = 5, Boundary.knots = c(2, 9))")]
     [InlineData(1000, 1, "ns(z, knots = 5, Boundary.knots = c(2, 9))")]
-    public void A_column_in_another_unit_gets_a_warning(int factor, int warnings, string? term = null)
+    public void A_column_in_another_unit_gets_a_question(int factor, int questions, string? term = null)
     {
         IEnumerable<string> rows = Enumerable.Range(0, term is null ? 6 : 30).Select(row => $"{(4 + (row % 6)) * factor}");
         Assert.Equal(
-            warnings, PredictorOf(Fit("poisson", $"k ~ {term ?? "z"}"), string.Join('\n', ["z", .. rows])).Warnings.Count);
+            questions, PredictorOf(Fit("poisson", $"k ~ {term ?? "z"}"), string.Join('\n', ["z", .. rows])).Questions.Count);
     }
 
     [Theory]

@@ -105,7 +105,7 @@ public sealed class TableModelTests
         {
             IReadOnlyList<string> Warn(int rows, double factor) =>
                 new TablePredictor(model, Open(model.Schema, [[.. DrawAmounts(rows).Select(each => factor * each)]]), [])
-                    .Warnings;
+                    .Questions;
             Assert.Empty(Enumerable.Range(1, 20).SelectMany(size => Warn(4 + (size * size), 1.1)));
             Assert.All([88, 1 / 88.0], factor => Assert.StartsWith("the mean of x", Assert.Single(Warn(60, factor))));
         });
@@ -125,7 +125,7 @@ public sealed class TableModelTests
         TableModel model = PlannedModels.Load(new TreeModelFile(table.Train(table.Options with { Count = 12 }).Model, []));
 
         Assert.All([20, 100, 1000],
-            rows => Assert.Empty(new TablePredictor(model, Open(model.Schema, [DrawAmounts(rows)]), []).Warnings));
+            rows => Assert.Empty(new TablePredictor(model, Open(model.Schema, [DrawAmounts(rows)]), []).Questions));
     });
 
     /// <param name="columns">For each of the schema's columns: numbers, indices of levels, or NaN.</param>

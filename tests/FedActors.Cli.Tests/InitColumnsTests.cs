@@ -144,11 +144,38 @@ public sealed class InitColumnsTests : IDisposable
     }
 
     [Fact]
-    public void A_marker_such_as_minus_999_gets_one_warning()
+    public void A_marker_such_as_minus_999_gets_one_question_with_its_answers()
     {
         Array.ForEach(Sites, site => Write(site, change: cells => cells[1] = cells[2] == "1" ? "-999" : cells[1]));
 
-        Assert.Single(Regex.Matches(Init(Trees), @"warning: .*suspicious values.*age \(-999\)"));
+        CliOutcome asked = Try(FormatInit(Trees));
+
+        Assert.Equal(3, asked.Code);
+        Assert.Single(Regex.Matches(asked.Errors, "column \"age\": repeated values lie far from all others: -999"));
+        Assert.Contains("data.csv.missing+=\"-999\"", asked.Errors);
+        Assert.DoesNotContain("-999", Init($"{Trees} --set data.csv.missing+=\"-999\""));
+    }
+
+    [Theory]
+    [InlineData(Trees, "north")]
+    [InlineData(Linear, "east")]
+    public void A_reversed_label_is_asked_about_before_any_run(string model, string site)
+    {
+        Write(site, change: cells => cells[5] = cells[5] == "yes" ? "no" : "yes");
+
+        Assert.Contains($"the label may be reversed at {site}:", Try(FormatInit(model)).Errors);
+        Assert.False(Directory.Exists(_directory["study"]));
+        Init($"{model} --set data.csv.confirmed-label=true");
+    }
+
+    [Fact]
+    public void A_marker_in_an_unused_column_stops_nothing()
+    {
+        Array.ForEach(Sites, site => Write(site, change: cells => cells[1] = cells[2] == "1" ? "-999" : cells[1]));
+
+        Init($"{Trees} --set data.ignored=[age]");
+
+        Assert.DoesNotContain("age", Rehearse("without"));
     }
 
     [Fact]

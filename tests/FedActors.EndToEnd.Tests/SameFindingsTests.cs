@@ -12,28 +12,21 @@ public sealed class SameFindingsTests : IDisposable
     private static readonly string[] Sites = ["a", "b", "c", "d"];
 
     private readonly string _directory = Directory.CreateTempSubdirectory("fedactors-findings-").FullName;
+    private string? _reversedAt = "b";
 
     public void Dispose() => Directory.Delete(_directory, recursive: true);
 
     [Fact]
     public void Run_simulate_and_a_masked_cluster_have_the_same_findings()
     {
-        WriteTables();
-        Run([
-            "init", "--to", "study", .. Sites.Select(site => $"{site}={site}.csv"), "--label", "outcome", "--masks",
-            "--set", "run.rounds=12",
-        ]);
-        File.WriteAllText(Path.Combine(_directory, "pooled.conf"), """
-            include "study/run.conf"
-            data { source = csv, csv { file = all.csv, key = site } }, partition.kind = natural
-            """);
+        Prepare("data.csv.confirmed-units=[pressure]", "data.csv.confirmed-label=true");
 
         string ofCluster = Run("up", "study", "--exit-when-run-ends");
         string[] rehearsals = [Run("simulate", "study", "--json"), Run("run", "pooled.conf", "--json")];
 
         ModelSummary expected =
             ReadSummary(File.ReadAllText(Path.Combine(_directory, "study/results/study/report/summary.json")));
-        Assert.Equal(["FewRounds", "OtherUnits", "ReversedLabel"], expected.Findings!.Select(each => each.GetType().Name));
+        Assert.Equal(["FewRounds"], expected.Findings!.Select(each => each.GetType().Name));
         Assert.Contains("is right for at most", expected.SiteWarning);
         Assert.Contains(Series, ofCluster);
         Assert.All(rehearsals, json =>
@@ -43,6 +36,41 @@ public sealed class SameFindingsTests : IDisposable
             Assert.Equal(RemoveNumbers(expected.SiteWarning!), RemoveNumbers(found.SiteWarning!));
             Assert.Contains(Series, json);
         });
+    }
+
+    [Fact]
+    public void Run_simulate_and_a_masked_cluster_ask_about_a_reversed_label_and_save_no_model()
+    {
+        // init would ask itself, so the label is reversed later.
+        _reversedAt = null;
+        Prepare("data.csv.confirmed-units=[pressure]");
+        _reversedAt = "b";
+        WriteTables();
+        string[][] commands =
+            [["up", "study", "--exit-when-run-ends"], ["simulate", "study", "--out", "one"], ["run", "pooled.conf", "--out", "two"]];
+
+        Assert.All(commands, command =>
+        {
+            (int code, _, string errors) = OperatorCommand.In(_directory, command);
+            Assert.NotEqual(0, code);
+            Assert.Matches("error: .*the label may be reversed at b", errors);
+        });
+        Assert.DoesNotContain(Directory.GetFiles(_directory, "model.safetensors", SearchOption.AllDirectories),
+            file => !Path.GetRelativePath(_directory, file).Contains("kits", StringComparison.Ordinal));
+    }
+
+    private void Prepare(params string[] answers)
+    {
+        WriteTables();
+        Run([
+            "init", "--to", "study", .. Sites.Select(site => $"{site}={site}.csv"), "--label", "outcome", "--masks",
+            "--set", "run.rounds=12", .. answers.SelectMany(answer => new[] { "--set", answer }),
+        ]);
+        File.WriteAllText(Path.Combine(_directory, "pooled.conf"), $$"""
+            include "study/run.conf"
+            data { source = csv, csv { file = all.csv, key = site } }, partition.kind = natural
+            {{string.Join('\n', answers)}}
+            """);
     }
 
     // One table holds out other test rows than four do.
@@ -66,12 +94,12 @@ public sealed class SameFindingsTests : IDisposable
         File.WriteAllLines(Path.Combine(_directory, "all.csv"), all);
     }
 
-    private static string DrawRow(string site, int day, Random random)
+    private string DrawRow(string site, int day, Random random)
     {
         int age = random.Next(20, 90);
         int pressure = random.Next(90, 160) * (site == "c" ? 133 : 1);
         bool isIll = age + random.Next(-10, 11) > 55;
-        return $"{day},{age},{pressure},{(isIll != (site == "b") ? "yes" : "no")}";
+        return $"{day},{age},{pressure},{(isIll != (site == _reversedAt) ? "yes" : "no")}";
     }
 
     private string Run(params string[] arguments)

@@ -97,6 +97,10 @@ public sealed partial record Study(IReadOnlyList<StudyColumn> Columns, IReadOnly
     [JsonInclude, JsonPropertyOrder(AfterSwitches), JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     internal IReadOnlyList<Finding>? Findings { get; init; }
 
+    /// <summary>What the sites have confirmed about their tables; null if nothing, and in queries.</summary>
+    [JsonInclude, JsonPropertyOrder(AfterSwitches), JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    internal IReadOnlyList<Confirmation>? Confirmations { get; init; }
+
     /// <summary>Those of the <see cref="Notes"/> that need no action; null if there are none, and in queries.</summary>
     [JsonInclude, JsonPropertyOrder(AfterSwitches), JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     internal IReadOnlyList<string>? Remarks { get; init; }

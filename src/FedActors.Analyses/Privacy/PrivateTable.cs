@@ -18,6 +18,9 @@ internal sealed record PrivateTable(IReadOnlyList<double[][]> People)
     /// <summary>The names of all columns that the site offers, declared or not; empty for images.</summary>
     public IReadOnlyList<string> Offered { get; init; } = [];
 
+    /// <inheritdoc cref="TableOptions.ListConfirmations"/>
+    public IReadOnlyList<Confirmation>? Confirmations { get; init; }
+
     /// <summary>How well the rows fit the declarations. This must not leave the site.</summary>
     public string Note { get; init; } = "";
 
@@ -40,6 +43,7 @@ internal sealed record PrivateTable(IReadOnlyList<double[][]> People)
     /// </summary>
     public PrivateTable NoteOrigin(Table table) => this with
     {
+        Confirmations = table.Options.ListConfirmations(),
         Counts = UnitCounts.Measure(table, new(table.Options.Group)),
         Version = ComputeVersion(table.Options.Group is { } group
             ? UnitCounts.HashGroups(table, group)
@@ -91,7 +95,7 @@ internal sealed record PrivateTable(IReadOnlyList<double[][]> People)
         }
 
         int surplus = complete - people.Values.Sum(person => person.Rows.Count);
-        bool hasCopies = table.Options.Group is null
+        bool hasCopies = table.Options is { Group: null, ConfirmedCopies: false }
             && RepeatedRows.AreCopies([.. people.Keys.Select(each => ContentHash.Hash(each.Key))]);
         string?[] notes =
         [

@@ -7,8 +7,16 @@ namespace FedActors.Analyses.Scores;
 internal static class StudyEvidence
 {
     /// <summary>Returns the result with its findings, under the keys that JSON has for them.</summary>
-    public static AnalysisResult Assess(AnalysisResult result, Study study, StudyAttendance? attendance = null) =>
-        AddFindings(result, Finding.FindAll(AddAttendance(Gather(result, study), attendance)));
+    /// <exception cref="AnalysisException">The fit raises a question that its site has not answered.</exception>
+    public static AnalysisResult Assess(AnalysisResult result, Study study, StudyAttendance? attendance = null)
+    {
+        Finding[] findings = Finding.FindAll(AddAttendance(Gather(result, study), attendance));
+
+        // A stored study can have questions on its tables, which did not stop the release that began it.
+        return Finding.Ask(findings.Except(study.Findings ?? [])) is { } question
+            ? throw new AnalysisException(question)
+            : AddFindings(result, findings);
+    }
 
     public static AnalysisResult AddFindings(AnalysisResult result, Finding[] findings)
     {
@@ -64,6 +72,7 @@ internal static class StudyEvidence
         return evidence with
         {
             Summary = result.TestSummary,
+            Confirmations = study.Confirmations,
             Classes = study.Label is { } label ? study.Find(label)?.Levels : null,
 
             // Analyses share their tables, so their study states these findings once for all of them.

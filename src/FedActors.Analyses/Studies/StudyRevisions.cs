@@ -67,9 +67,11 @@ internal sealed class StudyRevisions(Study first, PageStore pages, Func<Study, C
         return state with { Grown = pages.Put(JsonSerializer.SerializeToUtf8Bytes(study, ResultJson.Default.Study)) };
     }
 
-    private static StudyRevision Build(Study study, Func<Study, Computation[]> create) =>
-        new(study, JsonSerializer.SerializeToElement(study with { Findings = null, Remarks = null }, ResultJson.Default.Study),
-            create(study));
+    private static StudyRevision Build(Study study, Func<Study, Computation[]> create)
+    {
+        Study sent = study with { Findings = null, Remarks = null, Confirmations = null };
+        return new(study, JsonSerializer.SerializeToElement(sent, ResultJson.Default.Study), create(study));
+    }
 
     private Study Load(StudyState state)
     {

@@ -37,6 +37,8 @@ internal static class ResultsCommand
             }
 
             (StoredStudy? study, ScoredNetwork? network) = Fetch(connection, parsed.GetValue(run), parsed.GetValue(wait), stop);
+            PartialResultException.KeepWhole(
+                directory, network?.Run.RunId ?? study!.Facts.Run, network?.Run.Partial ?? study?.Facts.Partial);
             if (network is not null)
             {
                 var trained = new ClusterRun(connection, network.Run.RunId);

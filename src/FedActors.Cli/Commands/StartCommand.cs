@@ -106,6 +106,7 @@ internal static class StartCommand
         }
 
         result.RequireResult();
+        PartialResultException.KeepWhole(parsed.GetValue(To), run.Name, result.Status.Partial);
         if (result.Study is { } study)
         {
             SavedRun saved = SavedResults.SaveStudy(study, parsed.GetValue(To), report: null);

@@ -25,6 +25,11 @@ internal static class TrainedResult
         IEnumerable<string> quality = parsed.IsBrief ? StudyText.Summarise(summary) : StudyText.Lines(summary);
         IEnumerable<string> lines = [.. quality, "", .. VerdictText.ListLines(run), fetch, .. saved];
         JsonAnswer.Print(parsed, Json, lines.Select(Screen.Printable));
+        if (run.Predecessor is null)
+        {
+            summary?.RequireAnswers(run.RunId);
+        }
+
         PartialResultException.ThrowIfPartial(run.RunId, run.Partial);
     }
 }

@@ -97,6 +97,19 @@ internal sealed class NotAcceptedException(VerdictKind kind, string message) : E
 /// <summary>Thrown after a command has printed and saved a partial result, so that no script takes it for complete.</summary>
 internal sealed class PartialResultException(string message) : Exception(message)
 {
+    /// <summary>Refuses to save a partial result over the whole model of another run.</summary>
+    /// <inheritdoc cref="ThrowIfPartial" path="/param"/>
+    public static void KeepWhole(string? directory, string run, string? cause)
+    {
+        string model = Path.Combine(directory ?? "", SavedModel.FileName);
+        if (directory is not null && cause is not null && File.Exists(model)
+            && SavedModel.Open(model).Card is { Partial: null } earlier && earlier.RunId != run)
+        {
+            throw new PartialResultException($"run {run} has only a partial result ({cause}), so {model} was not replaced. To "
+                + $"save the result in another directory: {CommandText.Of("results", "--run", run, "--to", "DIR")}");
+        }
+    }
+
     /// <param name="cause">Why the run's result is partial; null if it is not.</param>
     public static void ThrowIfPartial(string run, string? cause)
     {

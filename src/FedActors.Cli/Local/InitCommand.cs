@@ -157,6 +157,11 @@ internal static class InitCommand
                 _ = Check(trial, hasDistinctClasses);
                 return null;
             }
+            catch (InitQuestions.UnansweredException more)
+            {
+                questions.AddAll(more.Questions);
+                return null;
+            }
             catch (Exception error) when (error is UsageException or MalformedInputException)
             {
                 return error.Message;
@@ -180,6 +185,7 @@ internal static class InitCommand
         InitClasses.Agree(plan, tables, hasDistinctClasses);
         Schema? schema = InitSchema.Of(plan, tables);
         InitSchema.RequireAgreement(plan, tables);
+        InitQuestions.RequireNoneIn(LabelTrends.Compare(plan.Sites.Zip(bySite, (site, table) => (site.Name, table?.Trends))));
         long?[] rows = plan.HasImages
             ? [.. plan.Sites.Select(site => InitImages.Check(plan, site, schema!))]
             : [.. bySite.Select(table => table?.Rows)];

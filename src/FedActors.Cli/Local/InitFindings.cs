@@ -8,14 +8,8 @@ internal sealed record InitFindings(string File, string? EncodingNote, string? S
     /// <summary>The columns of free text that the site may not read.</summary>
     public IReadOnlyList<string> UnreadTexts { get; init; } = [];
 
-    /// <summary>Says that numbers such as -999 may stand for missing values; null if none do.</summary>
-    public ReaderDecision? OddNumbers { get; private init; }
-
     public static InitFindings Collect(DataOptions data, SiteRows rows) =>
-        new(data.Csv.File, rows.Table.Profile.EncodingNote, rows.SeriesColumn, rows.Warnings.GroupsOverlap)
-        {
-            OddNumbers = rows.Table.Profile.Decisions.FirstOrDefault(decision => decision.IsDoubtful),
-        };
+        new(data.Csv.File, rows.Table.Profile.EncodingNote, rows.SeriesColumn, rows.Warnings.GroupsOverlap);
 
     public static void Report(IReadOnlyList<InitFindings> files)
     {
@@ -35,8 +29,6 @@ internal sealed record InitFindings(string File, string? EncodingNote, string? S
             .GroupBy(file => Wording.Key(file.SeriesColumn!)).MaxBy(same => same.Count());
         ErrorLine.Warn(Gather(file => series?.Contains(file) == true ? TimeSeries.Warning(series.First().SeriesColumn!) : null));
         ErrorLine.Warn(Gather(file => file.GroupsOverlap ? RowWarnings.Overlap : null));
-        string[] odd = [.. Gather(file => file.OddNumbers?.ToString())];
-        ErrorLine.Warn(odd is [] ? [] : [$"{string.Join(' ', odd)} With init, pass the setting to --set."]);
         string[] texts = [.. files.SelectMany(file => file.UnreadTexts).DistinctBy(Wording.Key)];
         ErrorLine.Warn(
             texts is [] ? [] : [$"{Wording.NameColumns(texts)} is skipped: {PlannedColumns.NoPermission}. {GrantText}"]);

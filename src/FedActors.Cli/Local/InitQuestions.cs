@@ -59,6 +59,26 @@ internal sealed class InitQuestions
         + $"as {WithheldListText.ListExamples(list.Withheld)}. A model's file would list them.",
         [new("if they identify nobody", [WithheldListText.WriteAllowance(list.Column)]), LeaveOut([list.Column])]));
 
+    /// <summary>Asks what the comparison of the sites has found, if that is why they could not agree.</summary>
+    /// <exception cref="MalformedInputException">The error has questions.</exception>
+    public static void RequireNoneIn(Exception error) => RequireNoneIn((error as AgreementException)?.Questions ?? []);
+
+    /// <exception cref="MalformedInputException">There is a question among the findings.</exception>
+    public static void RequireNoneIn(IEnumerable<Finding> findings)
+    {
+        var questions = new InitQuestions();
+        foreach (Finding.Question each in findings.OfType<Finding.Question>())
+        {
+            string[] columns = each is Finding.OtherUnits { IsLabel: false } units ? [units.Column] : [];
+            Answer confirm = new("if the data are right", [each.WriteAnswer()]);
+            questions._open.Add(new(columns, each.Explain(), columns is [] ? [confirm] : [confirm, LeaveOut(columns)]));
+        }
+
+        questions.RequireNone();
+    }
+
+    public void AddAll(InitQuestions more) => _open.AddRange(more._open);
+
     /// <param name="other">What the other checks have found; null for nothing.</param>
     /// <exception cref="MalformedInputException">There is a question.</exception>
     public void RequireNone(string? other = null, string command = "init")
@@ -72,14 +92,17 @@ internal sealed class InitQuestions
         IEnumerable<string> lines = all.SelectMany((question, number) => question.Answers
             .Select(answer => $"     {SafeText.Line(answer.Condition)}: {CommandText.FormatSettings(answer.Settings)}")
             .Prepend($"  {number + 1}. {SafeText.Line(question.Text)}"));
-        throw new MalformedInputException("the sites' tables", $"{command} has {Figures.Count(all.Length, "question")}. Add "
+        throw new UnansweredException(this, $"{command} has {Figures.Count(all.Length, "question")}. Add "
             + $"{(all.Length == 1 ? "an answer" : "one answer to each")} to the command, or correct the files.\n"
             + string.Join('\n', lines));
     }
 
     private static IEnumerable<Answer> ListAnswers(ColumnProfile column, string[] words)
     {
-        string name = column.Name;
+        string name = column.Name, quoted = HoconText.Quoted(name);
+        Answer[] asMissing = words is []
+            ? []
+            : [new("if those values are missing", [.. words.Select(word => $"data.csv.missing+={HoconText.Quoted(word)}")])];
         return column.DoubtCause switch
         {
             DoubtCause.DateOrder =>
@@ -92,12 +115,13 @@ internal sealed class InitQuestions
                 new("if decimals follow a point", ["data.csv.decimal=\".\""]),
                 new("if decimals follow a comma", ["data.csv.decimal=\",\""]),
             ],
-            DoubtCause.OtherCells when words is not [] =>
+            DoubtCause.OtherCells => [.. asMissing, AsCategory(name)],
+            DoubtCause.MissingCode => [.. asMissing, new("if they are real", [$"data.csv.confirmed-values+={quoted}"])],
+            DoubtCause.NoneOrZero =>
             [
-                new("if those values are missing", [.. words.Select(word => $"data.csv.missing+={HoconText.Quoted(word)}")]),
-                AsCategory(name),
+                new("if it means 0", [.. words.Select(word => $"data.csv.spellings.{quoted}.{HoconText.Quoted(word)}=0")]),
+                .. asMissing,
             ],
-            DoubtCause.OtherCells => [AsCategory(name)],
             _ => [],
         };
     }
@@ -107,6 +131,12 @@ internal sealed class InitQuestions
 
     private static Answer LeaveOut(string[] columns) => new(columns.Length == 1 ? "to leave it out" : "to leave them out",
         [.. columns.Select(column => $"data.ignored+={HoconText.Quoted(column)}")]);
+
+    public sealed class UnansweredException(InitQuestions questions, string problem)
+        : MalformedInputException("the sites' tables", problem)
+    {
+        public InitQuestions Questions => questions;
+    }
 
     private sealed record Question(string[] Columns, string Text, Answer[] Answers);
 

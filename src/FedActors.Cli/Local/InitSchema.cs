@@ -36,6 +36,7 @@ internal static class InitSchema
         }
         catch (AgreementException error)
         {
+            InitQuestions.RequireNoneIn(error);
             throw new MalformedInputException($"run {run.Name}", InitDisclosure.Advise(error, tables));
         }
     }
@@ -71,6 +72,7 @@ internal static class InitSchema
         }
         catch (Exception error) when (error is AgreementException or AnalysisFailedException or AnalysisException)
         {
+            InitQuestions.RequireNoneIn(error);
             throw new MalformedInputException($"run {plan.Run.Name}", InitDisclosure.Advise(error, tables));
         }
     }

@@ -8,6 +8,8 @@ internal sealed record InitTable(long Rows, SiteTable Description, ColumnProfile
 {
     public InitFindings? Findings { get; init; }
 
+    public LabelTrends? Trends { get; init; }
+
     /// <summary>Null unless the run is a forecast.</summary>
     public SiteSpacing? Spacing { get; init; }
 

@@ -81,7 +81,7 @@ internal static class InitTables
         SiteTable description = SiteTable.Of(rows, node.Rules.CellMin)
             with { Lacks = UnknownColumns.ListLacking(request, rows.Table.Options) };
         return InitTable.Inspect(rows, rows.Table.Lines.Length, description, node.Rules.CellMin)
-            with { Findings = InitFindings.Collect(data, rows) };
+            with { Findings = InitFindings.Collect(data, rows), Trends = LabelTrends.Read(rows) };
     }
 
     private static InitTable? CheckForStudy(InitPlan plan, StudyOptions run, InitSite site, NodeOptions node)
@@ -108,8 +108,11 @@ internal static class InitTables
         string[] texts = [.. table.Skipped.Where(each => each.Reason == PlannedColumns.NoPermission).Select(each => each.Name)];
         SiteTable description = StudyDescription.Of(table, rules.CellMin)
             with { Lacks = UnknownColumns.ListLacking(request, table.Options) };
-        return InitTable.Inspect(rows, table.AllRows, description, rules.CellMin)
-            with { Findings = InitFindings.Collect(data, rows) with { UnreadTexts = texts }, Spacing = spacing };
+        return InitTable.Inspect(rows, table.AllRows, description, rules.CellMin) with
+        {
+            Findings = InitFindings.Collect(data, rows) with { UnreadTexts = texts }, Spacing = spacing,
+            Trends = LabelTrends.Read(rows),
+        };
     }
 
     /// <summary>A column that is constant at one site can still differ between sites.</summary>

@@ -29,6 +29,7 @@ internal sealed class NameFinder(IReadOnlyList<InitSite> sites, string[] setting
         }
         catch (AgreementException error)
         {
+            InitQuestions.RequireNoneIn(error);
             throw new MalformedInputException(
                 "the sites' data", error.WithheldColumn is null ? error.Message : InitDisclosure.Advise(error, _read));
         }

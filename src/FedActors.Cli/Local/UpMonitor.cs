@@ -246,7 +246,7 @@ internal sealed class UpMonitor(
         {
             if (run.Owner is not null || !progress.IsRunFileChanged)
             {
-                _results.Show(run, isStaying: !exits);
+                _hasFailedRun |= _results.Show(run, isStaying: !exits);
             }
 
             // The list of runs was read before the wait for the results.

@@ -6,19 +6,36 @@ internal sealed class UpResults(
     CancellationToken stop)
 {
     private readonly UpComparisons _comparisons = new(federation, processes, isBrief, stop);
+    private readonly ResultOrigin _origin = new(federation);
 
     /// <param name="isStaying">Whether the federation keeps running for further runs.</param>
-    public void Show(RunStatus run, bool isStaying)
+    /// <returns>Whether the result is outdated or has an open question, so that it was not saved.</returns>
+    public bool Show(RunStatus run, bool isStaying)
     {
+        string anew = $"give the run a new name in {federation.RunFile}, and run: {CommandText.Of("up", federation.Root)}";
+        if (_origin.ListChanged(run) is [_, ..] changed)
+        {
+            string retrain = CommandText.Of("retrain", run.RunId, "--kit", federation.OperatorKit);
+            Report($"the result of run {run.RunId} is outdated, because the table of {string.Join(", ", changed)} has changed "
+                + $"since. To retrain a model while the federation is up: {retrain}\nFor any other result, {anew}", isStaying);
+            return true;
+        }
+
         CentresSummary? scores =
             run is { IsStudy: false, Committed: > 0 } ? new ClusterRun(connection, run.RunId).WaitForScores(stop) : null;
         RunStatus shown = run.IsFailing ? run : run with { Next = null };
         var text = new RunStatusText(shown, scores, StatusCommand.BestOf(connection, run, scores)) { IsBrief = isBrief };
         Print(["", .. text.Render()]);
+        string? question = scores?.Summary?.Question;
         try
         {
-            if (run is { IsDeleted: false, Committed: > 0 } and ({ IsFailing: false } or { Partial: not null }))
+            if (question is not null)
             {
+                Report($"nothing was saved for run {run.RunId}: {question}\nThen {anew}", isStaying);
+            }
+            else if (run is { IsDeleted: false, Committed: > 0 } and ({ IsFailing: false } or { Partial: not null }))
+            {
+                _origin.Record(run);
                 Save(run);
                 Array.ForEach(server.Finish(run, scores), line => Print([line]));
                 _comparisons.Show(run.RunId, isStaying);
@@ -40,12 +57,24 @@ internal sealed class UpResults(
             ? $"The federation keeps running until you press Ctrl-C. To start another run, copy {federation.RunFile}, change "
                 + $"the run's name and settings in the copy, and run: {start}"
             : $"For the dashboard or further runs: {CommandText.Of("up", federation.Root)}"]);
+        return question is not null;
     }
 
     /// <inheritdoc cref="UpComparisons.ShowFinished"/>
     public void ShowFinished() => _comparisons.ShowFinished();
 
     private static void Print(IEnumerable<string> lines) => Console.Out.WriteLine(Screen.Printable(string.Join('\n', lines)));
+
+    private static void Report(string problem, bool isStaying)
+    {
+        if (isStaying)
+        {
+            ErrorLine.Warn([problem]);
+            return;
+        }
+
+        ErrorLine.Print(problem);
+    }
 
     private void Save(RunStatus run)
     {

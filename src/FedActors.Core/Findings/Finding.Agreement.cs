@@ -8,7 +8,7 @@ internal partial record Finding
 {
     /// <summary>A name in <c>data.ignored</c> matches no column of any site. Only stored results have this finding.</summary>
     /// <param name="Nearest">The most similar column that the run uses; null if it uses none.</param>
-    public sealed record UnknownIgnored(string Name, string? Nearest) : Finding
+    public sealed record UnknownIgnored(string Name, string? Nearest) : Note
     {
         public override string Describe()
         {
@@ -19,7 +19,7 @@ internal partial record Finding
     }
 
     /// <summary>Sites below their disclosure threshold take part in a model's run without their rows.</summary>
-    public sealed record SitesIdle(IReadOnlyList<string> Sites) : Finding
+    public sealed record SitesIdle(IReadOnlyList<string> Sites) : Note
     {
         public static Finding[] Find(IReadOnlyList<string> sites) => sites is [] ? [] : [new SitesIdle(sites)];
 
@@ -30,7 +30,7 @@ internal partial record Finding
 
     /// <summary>Sites leave rows out of training in rounds, because the run's rows are close to an earlier run's.</summary>
     /// <param name="RowsMax">The most rows that these sites hold back together.</param>
-    public sealed record RowsHeldBack(IReadOnlyList<string> Sites, long RowsMax) : Finding
+    public sealed record RowsHeldBack(IReadOnlyList<string> Sites, long RowsMax) : Note
     {
         public override string Describe() =>
             $"the model lacks at most {Figures.Count(RowsMax, "row")} of {string.Join(", ", Sites)}. They are held back, because "

@@ -7,7 +7,7 @@ internal partial record Finding
     /// <summary>So many numbers are clipped that a network may miss what they mean.</summary>
     /// <param name="Sites">The sites that have said so; empty if the columns are known instead.</param>
     /// <param name="Columns">The columns that the pooled sums, or a table in this process, show to be clipped.</param>
-    public sealed record ClippedValues(IReadOnlyList<string> Sites, IReadOnlyList<string> Columns) : Finding
+    public sealed record ClippedValues(IReadOnlyList<string> Sites, IReadOnlyList<string> Columns) : Note
     {
         private const int NamedMax = 5;
 

@@ -23,7 +23,7 @@ internal partial record Finding
 
     /// <summary>Sites that trained the model, but were absent when the run ended.</summary>
     /// <param name="Since">The first round that they missed.</param>
-    public sealed record SitesDeparted(IReadOnlyList<string> Sites, int Since, int ExportedRound) : Finding
+    public sealed record SitesDeparted(IReadOnlyList<string> Sites, int Since, int ExportedRound) : Note
     {
         public static IEnumerable<Finding> Find(ModelEvidence evidence)
         {
@@ -49,7 +49,7 @@ internal partial record Finding
     }
 
     /// <summary>Sites that had left when a study's fit began again.</summary>
-    public sealed record SitesLost(IReadOnlyList<string> Sites) : Finding
+    public sealed record SitesLost(IReadOnlyList<string> Sites) : Note
     {
         public static IEnumerable<Finding> Find(ModelEvidence evidence) =>
             evidence.LostSites is [] ? [] : [new SitesLost(evidence.LostSites)];
@@ -61,7 +61,7 @@ internal partial record Finding
 
     /// <summary>The run has begun with its quorum, after its first wait or because the other sites' nodes had failed.</summary>
     /// <param name="Sites">The missing sites, as far as their names are known.</param>
-    public sealed record BeganWithout(IReadOnlyList<string> Sites) : Finding
+    public sealed record BeganWithout(IReadOnlyList<string> Sites) : Note
     {
         public override string Describe() =>
             $"the run began without {(Sites is [] ? "some of the expected sites" : string.Join(", ", Sites))}, because "
@@ -70,14 +70,14 @@ internal partial record Finding
     }
 
     /// <summary>A site's node has left the run once or more, because it was unable to do its work.</summary>
-    public sealed record NodeFailed(string Site, NodeFailure Cause) : Finding
+    public sealed record NodeFailed(string Site, NodeFailure Cause) : Note
     {
         public override string Describe() =>
             $"the run missed {Site} for some or all of its time, because {Cause.Describe()}. That node's log has the details.";
     }
 
     /// <summary>No model beat the best one after a site had joined or returned.</summary>
-    public sealed record ModelPredatesJoin(int JoinedRound, int ExportedRound) : Finding
+    public sealed record ModelPredatesJoin(int JoinedRound, int ExportedRound) : Note
     {
         /// <summary>The sites that trained only after the exported model; null if there are none, or they are unknown.</summary>
         [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
@@ -104,7 +104,7 @@ internal partial record Finding
     }
 
     /// <summary>Sites and classes on whose rows the model was not scored. It does not say which site holds a class.</summary>
-    public sealed record ScoreIncomplete(IReadOnlyList<string> Sites, IReadOnlyList<string> Classes) : Finding
+    public sealed record ScoreIncomplete(IReadOnlyList<string> Sites, IReadOnlyList<string> Classes) : Note
     {
         /// <summary>A cluster's score comes from the sites that are present at the end.</summary>
         public static IEnumerable<Finding> Find(ModelEvidence evidence)
@@ -182,7 +182,7 @@ internal partial record Finding
 
     /// <summary>It is raised when the sites agree on their classes.</summary>
     /// <param name="Declaration">The setting that lists the label's classes.</param>
-    public sealed record RareClass(string Label, int CellMin, string Declaration) : Finding
+    public sealed record RareClass(string Label, int CellMin, string Declaration) : Note
     {
         public override string Describe() =>
             $"a class of \"{Label}\" has fewer than {CellMin} people at every site, so no site may name it "
@@ -193,7 +193,7 @@ internal partial record Finding
     /// <summary>It is raised when a run has counted its classes.</summary>
     /// <param name="Class">Null if the model does not name the class.</param>
     public sealed record ScarceClass(
-        string Label, [property: JsonIgnore(Condition = JsonIgnoreCondition.Never)] string? Class, int CellMin) : Finding
+        string Label, [property: JsonIgnore(Condition = JsonIgnoreCondition.Never)] string? Class, int CellMin) : Note
     {
         public override string Describe() => (Class is null ? "a class" : $"the class \"{Class}\"")
             + $" of \"{Label}\" has fewer than {CellMin} people to train on at all sites together "
@@ -202,7 +202,7 @@ internal partial record Finding
     }
 
     /// <summary>The stated rounds were too few for the method that automatic training prefers.</summary>
-    public sealed record FewRounds(int Rounds, int RoundsMin) : Finding
+    public sealed record FewRounds(int Rounds, int RoundsMin) : Note
     {
         public static IEnumerable<Finding> Find(ModelEvidence evidence)
         {

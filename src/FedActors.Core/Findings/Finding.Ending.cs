@@ -8,7 +8,7 @@ internal partial record Finding
 
     /// <summary>The bound on waiting or spent unmaskings ended the run before its work was done.</summary>
     public sealed record PartialResult(
-        [property: JsonConverter(typeof(RecordConverters.Word<RunEndReason>))] RunEndReason Cause, int Rounds) : Finding
+        [property: JsonConverter(typeof(RecordConverters.Word<RunEndReason>))] RunEndReason Cause, int Rounds) : Note
     {
         public static IEnumerable<Finding> Find(ModelEvidence evidence)
         {

@@ -17,7 +17,7 @@ internal partial record Finding
     ];
 
     /// <summary>A site whose node has held back its trainer's updates.</summary>
-    public sealed record FaultyUpdates(string Site, int Updates, int FirstRound) : Finding
+    public sealed record FaultyUpdates(string Site, int Updates, int FirstRound) : Note
     {
         // A site that was never excluded is named if it has this many faults, and one in so many rounds.
         private const int FaultsMin = 2, RoundsPerFault = 10;
@@ -46,7 +46,7 @@ internal partial record Finding
     }
 
     /// <summary>A site at which the model predicts the opposite of the label.</summary>
-    public sealed record ReversedLabel(string Site) : Finding
+    public sealed record ReversedLabel(string Site) : Question
     {
         // A model that has learnt nothing is worse than guessing at every second site.
         private const double PooledSkillMin = 1;
@@ -62,15 +62,20 @@ internal partial record Finding
                 : reversed.Union(evidence.ReversedSites).Select(site => new ReversedLabel(site));
         }
 
-        public override string Describe() =>
-            $"the label may be reversed at {Site}: the model is clearly worse than guessing there. Check that all sites code "
-            + "the label in the same way, correct the table, and start the run again.";
+        public override string Explain() =>
+            $"the label may be reversed at {Site}: a model of the sites is clearly worse than guessing there. If that "
+            + "site codes the label the other way round, correct its table.";
+
+        public override string WriteAnswer() => "data.csv.confirmed-label=true";
+
+        private protected override bool IsAnswered(IReadOnlyList<Confirmation> given) =>
+            given.Any(answer => answer.Covers(Site, column: null));
     }
 
     /// <summary>The pooled accuracy hides a site at which the model fails. A summary has it as <c>siteWarning</c>.</summary>
     /// <param name="AccuracyMax">The accuracy at the worst site or, under masks, a bound on it.</param>
     /// <param name="CanLimitWeight">Whether <c>run.examples-max</c> applies to the model.</param>
-    public sealed record SiteBadlyServed(double AccuracyMax, bool CanLimitWeight) : Finding
+    public sealed record SiteBadlyServed(double AccuracyMax, bool CanLimitWeight) : Note
     {
         public static IEnumerable<Finding> Find(ModelEvidence evidence)
         {
@@ -93,7 +98,7 @@ internal partial record Finding
     }
 
     /// <summary>A forecast's series has several rows for some times.</summary>
-    public sealed record TimesRepeated(string Column) : Finding
+    public sealed record TimesRepeated(string Column) : Note
     {
         public static IEnumerable<Finding> Find(ModelEvidence evidence) =>
             evidence is { HasHorizon: true, RepeatedTimeColumn: { } column } ? [new TimesRepeated(column)] : [];
@@ -104,16 +109,16 @@ internal partial record Finding
     }
 
     /// <summary>A numeric column or label whose values at some sites have another order of magnitude.</summary>
-    public sealed record OtherUnits(string Column, bool IsLabel, IReadOnlyList<string> Sites, bool IsLarger) : Finding
+    public sealed record OtherUnits(string Column, bool IsLabel, IReadOnlyList<string> Sites, bool IsLarger) : Question
     {
-        public static string DescribeColumns(IEnumerable<OtherUnits> findings) =>
-            $"{string.Join("; ", findings.Select(each => each.Compare()))}. If a site uses another unit, convert the values in "
-            + "its table, and start the run again.";
-
-        public override string Describe() => DescribeColumns([this]);
-
-        private string Compare() =>
+        public override string Explain() =>
             $"{(IsLabel ? "the label" : "column")} \"{Column}\" has far {(IsLarger ? "larger" : "smaller")} values at "
-            + $"{string.Join(", ", Sites)} than elsewhere";
+            + $"{string.Join(", ", Sites)} than elsewhere. If a site uses another unit, convert the values in its table or with "
+            + "its data.derive.";
+
+        public override string WriteAnswer() => $"data.csv.confirmed-units+={QuoteForRunFile(Column)}";
+
+        private protected override bool IsAnswered(IReadOnlyList<Confirmation> given) =>
+            Sites.All(site => given.Any(answer => answer.Covers(site, Column)));
     }
 }

@@ -1,6 +1,3 @@
-using System.Text.Encodings.Web;
-using System.Text.Json;
-
 namespace FedActors.Core.Findings;
 
 // The finding that a column probably gives the label away.
@@ -13,7 +10,7 @@ internal partial record Finding
     /// <param name="Score">See <see cref="FitScore.Describe"/>.</param>
     public sealed record LabelLeak(
         string Label, IReadOnlyList<string> Columns, double Share, string Score, int? Round,
-        [property: JsonConverter(typeof(RecordConverters.Word<ColumnSource>))] ColumnSource Source) : Finding
+        [property: JsonConverter(typeof(RecordConverters.Word<ColumnSource>))] ColumnSource Source) : Note
     {
         private const double OneColumnShare = 0.6, TwoColumnsShare = 0.85;
 
@@ -107,13 +104,6 @@ internal partial record Finding
             }
 
             return 0;
-        }
-
-        private static string QuoteForRunFile(string name)
-        {
-            bool isPlain = char.IsAsciiLetter(name.FirstOrDefault())
-                && name.All(letter => char.IsAsciiLetterOrDigit(letter) || letter == '_');
-            return isPlain ? name : $"\"{JsonEncodedText.Encode(name, JavaScriptEncoder.UnsafeRelaxedJsonEscaping)}\"";
         }
 
         private string Advise()

@@ -9,7 +9,7 @@ internal partial record Finding
     /// <summary>A numeric label has values far beyond its bounds, or the noise can hide such values.</summary>
     /// <param name="Share">The noisy share of the people whose label was clamped.</param>
     /// <param name="ShareMax">The upper end of its 95 % interval.</param>
-    public sealed record LabelClamped(string Label, double Lower, double Upper, double Share, double ShareMax) : Finding
+    public sealed record LabelClamped(string Label, double Lower, double Upper, double Share, double ShareMax) : Note
     {
         public override string Describe() =>
             $"the {DescribeShare()} Even a few values far beyond that range make predicted totals wrong, "
@@ -25,7 +25,7 @@ internal partial record Finding
     }
 
     /// <summary>Sites have repeated their stored answers to the same question, whatever their rows are now.</summary>
-    public sealed record AnswersReused(DateOnly Day, bool TrainsModel) : Finding
+    public sealed record AnswersReused(DateOnly Day, bool TrainsModel) : Note
     {
         public override string Describe()
         {
@@ -38,7 +38,7 @@ internal partial record Finding
     }
 
     /// <param name="Sites">The sites with earlier nodes; empty if the run repeats the answers to an earlier release.</param>
-    public sealed record EarlierRecipe(IReadOnlyList<string> Sites) : Finding
+    public sealed record EarlierRecipe(IReadOnlyList<string> Sites) : Note
     {
         public override string Describe()
         {

@@ -20,7 +20,7 @@ internal partial record Finding
     /// <summary>Classes that the sites have, and that the model hardly finds. It does not say which site holds them.</summary>
     /// <param name="IsRestricted">Whether the run's settings keep automatic training from adapting to the sites.</param>
     /// <param name="HasLackedSites">Whether a site was absent for a part of the training.</param>
-    public sealed record ClassMissed(IReadOnlyList<string> Classes, bool IsRestricted, bool HasLackedSites) : Finding
+    public sealed record ClassMissed(IReadOnlyList<string> Classes, bool IsRestricted, bool HasLackedSites) : Note
     {
         public static IEnumerable<Finding> Find(ModelEvidence evidence)
         {
@@ -47,7 +47,7 @@ internal partial record Finding
     }
 
     /// <summary>The test rows belong to so few groups that even their interval is uncertain.</summary>
-    public sealed record FewGroups(long Groups) : Finding
+    public sealed record FewGroups(long Groups) : Note
     {
         private const int GroupsMin = 10;
 
@@ -61,7 +61,7 @@ internal partial record Finding
 
     /// <summary>A model of a series is no better than repeating an earlier label.</summary>
     /// <param name="Season">The length of the repeated season; null for the last value.</param>
-    public sealed record BaselineUnbeaten(string? Season, bool HasHorizon) : Finding
+    public sealed record BaselineUnbeaten(string? Season, bool HasHorizon) : Note
     {
         // A forecast can be the baseline itself, whose errors were summed in another order.
         private const double Rounding = 1e-6;
@@ -110,7 +110,7 @@ internal partial record Finding
 
     /// <summary>The test rows clearly favour smoothing alone, although the validation rows did not.</summary>
     /// <param name="Ratio">The forecast's RMSE over that of smoothing.</param>
-    public sealed record SmoothingBetter(double Ratio) : Finding
+    public sealed record SmoothingBetter(double Ratio) : Note
     {
         // Neighbouring rows have similar errors, so even many of them can show a smaller loss by chance.
         private const double RatioMin = 1.25;

@@ -29,7 +29,7 @@ internal partial record Finding
     /// <summary>The averaged statistics of batch normalisation fit the sites badly.</summary>
     /// <param name="FrozenAfter">The round after which freezing has improved the global model; null if it has not.</param>
     /// <param name="ScoresGlobal">Whether the run's scores are still those of the global model.</param>
-    public sealed record NormalisationMisfit(double AveragedLoss, double OwnLoss, int? FrozenAfter, bool ScoresGlobal) : Finding
+    public sealed record NormalisationMisfit(double AveragedLoss, double OwnLoss, int? FrozenAfter, bool ScoresGlobal) : Note
     {
         public override string Describe()
         {
@@ -46,7 +46,7 @@ internal partial record Finding
     }
 
     /// <summary>Freezing has made the averaged statistics fit.</summary>
-    public sealed record NormalisationFrozen(double AveragedLoss, double OwnLoss, int After) : Finding
+    public sealed record NormalisationFrozen(double AveragedLoss, double OwnLoss, int After) : Note
     {
         public override string Describe() =>
             "the averaged statistics of batch normalisation fitted the sites badly: the validation loss was "
@@ -55,7 +55,7 @@ internal partial record Finding
     }
 
     /// <summary>The strategy keeps some layers at the sites.</summary>
-    public sealed record NoGlobalModel(string Strategy) : Finding
+    public sealed record NoGlobalModel(string Strategy) : Note
     {
         public override string Describe() =>
             $"{Strategy} keeps some layers at the sites, so they are untrained in the run's model file. Each site should use "

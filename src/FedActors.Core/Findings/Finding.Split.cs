@@ -10,17 +10,22 @@ namespace FedActors.Core.Findings;
 internal partial record Finding
 {
     /// <param name="Tables">The sites, or the one file of a run in one process.</param>
-    public sealed record CopiedRows(IReadOnlyList<string> Tables) : Finding
+    public sealed record CopiedRows(IReadOnlyList<string> Tables) : Question
     {
         public static Finding[] Find(IReadOnlyList<string> tables) => tables is [] ? [] : [new CopiedRows(tables)];
 
-        public override string Describe() =>
+        public override string Explain() =>
             $"many rows of {string.Join(", ", Tables)} are duplicates, as if a table had been appended twice, so scores and "
-            + "intervals can be too optimistic. Remove the copies, or set data.csv.group to the column that identifies a person.";
+            + "intervals would be too optimistic. Remove the copies, or set data.csv.group to the column that identifies a person.";
+
+        public override string WriteAnswer() => "data.csv.confirmed-copies=true";
+
+        // A site that has answered reports no copies.
+        private protected override bool IsAnswered(IReadOnlyList<Confirmation> given) => false;
     }
 
     /// <summary>Nodes of an earlier release keep the run from the shared hold-out, although its tables need it.</summary>
-    public sealed record EarlierSplit(IReadOnlyList<string> Sites) : Finding
+    public sealed record EarlierSplit(IReadOnlyList<string> Sites) : Note
     {
         public static Finding[] Find(IReadOnlyList<string> sites) => sites is [] ? [] : [new EarlierSplit(sites)];
 
@@ -30,7 +35,7 @@ internal partial record Finding
     }
 
     /// <summary>Nodes have no record of a run that their sites have answered.</summary>
-    public sealed record LostRecord(IReadOnlyList<string> Sites) : Finding
+    public sealed record LostRecord(IReadOnlyList<string> Sites) : Note
     {
         public static Finding[] Find(IReadOnlyList<string> sites) => sites is [] ? [] : [new LostRecord(sites)];
 
@@ -40,7 +45,7 @@ internal partial record Finding
     }
 
     /// <summary>Nodes cannot tell which of their rows they have seen before.</summary>
-    public sealed record UnrecognisedRows(IReadOnlyList<string> Sites) : Finding
+    public sealed record UnrecognisedRows(IReadOnlyList<string> Sites) : Note
     {
         public static Finding[] Find(IReadOnlyList<string> sites) => sites is [] ? [] : [new UnrecognisedRows(sites)];
 
@@ -50,7 +55,7 @@ internal partial record Finding
     }
 
     /// <summary>A node lacks the memory for its table, and uses one in so many rows.</summary>
-    public sealed record SampledRows(string Site, int Stride) : Finding
+    public sealed record SampledRows(string Site, int Stride) : Note
     {
         public override string Describe() =>
             $"{Site} takes part with one in {Stride} of its rows, because its node lacks the memory for all. The model and its "
@@ -59,7 +64,7 @@ internal partial record Finding
 
     /// <summary>The model in <c>model.from</c> had other test rows than this run.</summary>
     /// <param name="Settings">The settings that give its test rows; null if there are none.</param>
-    public sealed record SeenRows(string? Settings) : Finding
+    public sealed record SeenRows(string? Settings) : Note
     {
         public override string Describe()
         {

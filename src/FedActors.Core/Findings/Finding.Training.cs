@@ -7,7 +7,7 @@ internal partial record Finding
         evidence is { Run: { } run, Last: { } last } ? new LossCheck(evidence, run, last).FindProblems() : [];
 
     /// <summary>A problem with the training. JSON has the sentences of these findings as <c>trainingWarning</c>.</summary>
-    public abstract record TrainingProblem : Finding;
+    public abstract record TrainingProblem : Note;
 
     /// <summary>The test loss is far above the training loss.</summary>
     public sealed record Overfitted(double TrainLoss, double TestLoss, bool IsAutomatic) : TrainingProblem

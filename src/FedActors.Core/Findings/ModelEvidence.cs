@@ -46,6 +46,9 @@ internal sealed record ModelEvidence(RunOptions? Run = null)
     /// <summary>The sites that have checked their own label, and found it reversed.</summary>
     public IReadOnlyList<string> ReversedSites { get; init; } = [];
 
+    /// <summary>What the sites have confirmed about their tables; null for nothing.</summary>
+    public IReadOnlyList<Confirmation>? Confirmations { get; init; }
+
     /// <summary>The sites of a study that are in no sum since its fit last began again.</summary>
     public IReadOnlyList<string> LostSites { get; init; } = [];
 

@@ -59,6 +59,10 @@ internal sealed record ModelSummary(IReadOnlyList<SummaryScore> Scores, IReadOnl
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<Finding>? Findings { get; init; }
 
+    /// <summary>What the owners of the tables must answer before anyone uses the model; null for nothing.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? Question { get; init; }
+
     /// <summary>Adds findings under their keys in JSON. A run without test rows gets a summary for them.</summary>
     [return: NotNullIfNotNull(nameof(summary))]
     public static ModelSummary? AddFindings(ModelSummary? summary, IReadOnlyList<Finding> findings)
@@ -69,7 +73,7 @@ internal sealed record ModelSummary(IReadOnlyList<SummaryScore> Scores, IReadOnl
         }
 
         Finding[] listed = [.. findings.Where(each => each is not (Finding.TrainingProblem or Finding.SiteBadlyServed))];
-        return (summary ?? None("the sites hold no test rows of their own")) with
+        return (summary ?? None("no site has reported scores on test rows of its own")) with
         {
             Findings = listed is [] ? null : listed,
             SiteWarning = findings.OfType<Finding.SiteBadlyServed>().FirstOrDefault()?.Describe(),
@@ -78,6 +82,15 @@ internal sealed record ModelSummary(IReadOnlyList<SummaryScore> Scores, IReadOnl
     }
 
     public static ModelSummary None(string reason) => new([], []) { Unavailable = reason };
+
+    /// <exception cref="MalformedInputException">The model has a <see cref="Question"/>.</exception>
+    public void RequireAnswers(string run)
+    {
+        if (Question is not null)
+        {
+            throw new MalformedInputException($"run {run}", Question);
+        }
+    }
 
     public bool Has<TFinding>()
         where TFinding : Finding => Findings?.Any(finding => finding is TFinding) == true;

@@ -36,7 +36,8 @@ public sealed class KindAgreementTests : IDisposable
             FederationOptions run = ReadRun();
             ColumnTable? settled = KindAgreement.Settle(run, known: null, files.Select(file => Describe(file, run, null)));
 
-            SiteTable[] again = [.. files.Select(file => Describe(file, run, settled))];
+            // A site with one value and an alternating label has two equal halves.
+            SiteTable[] again = [.. files.Select(file => Describe(file, run, settled, "data.csv.confirmed-copies=true"))];
 
             Assert.Null(KindAgreement.Settle(run, settled, again));
             Assert.Equal(expected, ColumnAgreement.Reach(run, [.. files.Zip(again)]).Draft.Schema.Columns[0].Kind);

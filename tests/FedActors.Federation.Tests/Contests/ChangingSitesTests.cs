@@ -139,7 +139,10 @@ public sealed class ChangingSitesTests
     {
         string Table(int site) =>
             Draw(site, 60, "town,y", random => $"t{site},{(site < 3 ? 10 + site : level) + random.Normal():0.0}");
-        var trial = new ContestTrial($"{Linear}, {Number}", [.. Enumerable.Range(0, 4).Select(Table)]) { Founders = 3 };
+        var trial = new ContestTrial($"{Linear}, {Number}", [.. Enumerable.Range(0, 4).Select(Table)])
+        {
+            Founders = 3, ConfirmedUnits = ["y"],
+        };
         bool hasScored = false;
 
         ContestTrial.Trained trained = Run(trial, (_, query) => (hasScored |= query.IsScoring) ? "1111" : "1110");

@@ -54,6 +54,8 @@ internal sealed record ContestTrial(string Settings, params string[] Tables)
 
     public string? Group { get; init; }
 
+    public IReadOnlyList<string> ConfirmedUnits { get; init; } = [];
+
     /// <summary>Every so many rounds, a site loses its memory and the seed node resumes from a checkpoint.</summary>
     public int RestartEvery { get; init; } = int.MaxValue;
 
@@ -170,7 +172,11 @@ internal sealed record ContestTrial(string Settings, params string[] Tables)
         DataOptions data = StudyNeeds.Prepare(run, plan, needs) with
         {
             Source = DataSource.Csv, Request = DataRequest.None,
-            Csv = run.Csv with { File = Save(text, directory["site.csv"]), Table = run.Csv.Table with { Group = Group } },
+            Csv = run.Csv with
+            {
+                File = Save(text, directory["site.csv"]),
+                Table = run.Csv.Table with { Group = Group, ConfirmedUnits = ConfirmedUnits },
+            },
         };
         using SiteRows rows = SiteRows.OpenForStudy(data, run.RequestForSites, needs.Columns, keepsLabel: true);
         return StudyTable.Read(rows, plan, needs, permissions: Permissions);

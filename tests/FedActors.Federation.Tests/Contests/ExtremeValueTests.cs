@@ -94,7 +94,8 @@ public sealed class ExtremeValueTests
         string[] tables = AtSites(site => StudyTrial.Table("days,died,bill,flag", 100, row =>
             $"{1 + ((row + site) * 37 % 101)},{row % 2},{((site, row) == (1, 9) ? 2345678 : 5000 + (row * 53 % 900))},{row / 97}"));
         AnalysisResult Fit(int cellMin) =>
-            new StudyTrial($"analysis {{ {analysis} }}", tables, cellMin: cellMin, isMasked: true).Run().Analyses[0];
+            new StudyTrial($"analysis {{ {analysis} }}", tables, cellMin: cellMin, isMasked: true,
+                atSite: (_, csv) => csv with { Table = csv.Table with { ConfirmedUnits = ["bill"] } }).Run().Analyses[0];
 
         (AnalysisResult exact, AnalysisResult hidden) = (Fit(cellMin: 1), Fit(cellMin: 5));
 

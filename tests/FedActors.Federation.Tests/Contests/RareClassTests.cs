@@ -78,7 +78,7 @@ public sealed class RareClassTests
     private static ContestTrial CreateTrial(string kind, string rare, params string[] usual)
     {
         string WriteTable(int site) => ContestTrial.Table(
-            "x,y", Enumerable.Range(0, 60).Select(row => $"{(row + site) % 17},{(row < 3 ? rare : usual[row % usual.Length])}"));
+            "x,y", Enumerable.Range(0, 60).Select(row => $"{((7 * row) + site) % 47},{(row < 3 ? rare : usual[row % usual.Length])}"));
         string brief = kind == "trees" ? "model.trees.count = 2" : "model.candidates = [linear]";
         return new ContestTrial(brief, MadeUpTables.AtSites(WriteTable)) { Kind = kind };
     }

@@ -1,5 +1,6 @@
 using FedActors.Analyses.Primitive;
-using FedActors.Analyses.Results;
+using FedActors.Analyses.Studies;
+using FedActors.Computations.Agreement;
 using FedActors.Configuration.Tabular;
 using FedActors.Core.Findings;
 using FedActors.Core.Metrics;
@@ -15,16 +16,22 @@ public sealed class SiteCheckTests
     private const SitePermissions OwnScores = SitePermissions.TestScores | SitePermissions.FiguresBySite;
 
     [Theory]
-    [InlineData("", 0)]
-    [InlineData(", validation.folds = 3", 1)]
-    public void A_masked_regression_names_a_reversed_outcome_once(string more, int badlyServed)
+    [InlineData(Logistic)]
+    [InlineData(Logistic + ", validation.folds = 3")]
+    [InlineData(Trees)]
+    public void A_reversed_outcome_fails_the_run_until_that_site_confirms_it(string settings)
     {
-        AnalysisResult fit = Prepare(Logistic + more, Draw(1, reversed: 2), OwnScores).Run().Analyses[0];
+        StudyTrial Confirm(int confirming) => new(settings, Draw(1, reversed: 2), cellMin: 5, isMasked: true,
+            atSite: (site, csv) => csv with { Table = csv.Table with { ConfirmedLabel = site == confirming } })
+        {
+            Permissions = OwnScores,
+        };
 
-        Assert.Equal(new Finding.ReversedLabel("c"), fit.Findings![0]);
-        Assert.All(fit.Findings.Skip(1), other => Assert.IsType<Finding.SiteBadlyServed>(other));
-        Assert.StartsWith("The label may be reversed at c", fit.Warnings![0]);
-        Assert.Equal(1 + badlyServed, fit.Warnings.Count);
+        string question = Assert.Throws<AnalysisFailedException>(() => Confirm(0).Run()).Message;
+
+        Assert.Contains("the label may be reversed at c", question, StringComparison.Ordinal);
+        Assert.Contains("data.csv.confirmed-label=true", question, StringComparison.Ordinal);
+        Assert.Empty((Confirm(2).Run().Analyses[0].Findings ?? []).OfType<Finding.Question>());
     }
 
     [Fact]
@@ -36,19 +43,25 @@ public sealed class SiteCheckTests
         Assert.Null(Prepare(Logistic, Draw(1, reversed: 2), SitePermissions.FiguresBySite).Run().Analyses[0].Findings);
     }
 
-    [Fact]
-    public void The_summary_of_trees_has_both_findings()
+    [Theory]
+    [InlineData(Logistic)]
+    [InlineData(Trees)]
+    public void Another_unit_stops_the_run_before_any_query_until_that_site_confirms_it(string settings)
     {
-        ModelSummary summary = Prepare(Trees, Draw(1, reversed: 2, inGrams: 0), OwnScores).Run().Analyses[0].Training!.Summary!;
+        StudyTrial Confirm(int confirming) => new(settings, Draw(1, inGrams: 0), cellMin: 5, isMasked: true,
+            atSite: (site, csv) => csv with { Table = csv.Table with { ConfirmedUnits = site == confirming ? ["Weight"] : [] } });
 
-        Assert.Equal(["a"], Assert.Single(summary.Findings!.OfType<Finding.OtherUnits>()).Sites);
-        Assert.Equal("c", Assert.Single(summary.Findings!.OfType<Finding.ReversedLabel>()).Site);
+        AgreementException error = Assert.Throws<AgreementException>(() => Confirm(1));
+
+        Assert.True(error.IsOfSettings);
+        Assert.Equal(["a"], Assert.IsType<Finding.OtherUnits>(Assert.Single(error.Questions)).Sites);
+        Assert.Null(Confirm(0).Run().Study.Findings);
     }
 
     [Fact]
-    public void At_most_one_of_100_sound_studies_accuses_a_site() => Assert.InRange(
-        Enumerable.Range(0, 100).Select(seed => Prepare(Logistic, Draw(seed, effect: seed % 3 / 4.0), OwnScores).Run())
-            .Count(result => (result.Study.Findings ?? result.Analyses[0].Findings) is not null),
+    public void At_most_one_of_100_sound_studies_is_stopped() => Assert.InRange(
+        Enumerable.Range(0, 100)
+            .Count(seed => Record.Exception(() => Prepare(Logistic, Draw(seed, effect: seed % 3 / 4.0), OwnScores).Run()) is not null),
         0, 1);
 
     [Theory]

@@ -28,9 +28,13 @@ public sealed class StudyColumnTests
     [InlineData("1.62", "1.85", true)]
     [InlineData("50", "75", false)]
     [InlineData("0", "0", false)]
-    public void A_site_with_far_smaller_values_may_use_another_unit(string first, string second, bool isNoted) =>
-        Assert.Equal(isNoted, new StudyTrial(Glm("y ~ x"), ["y,x\n1,170\n2,181", $"y,x\n1,{first}\n3,{second}"])
-            .Study.Notes?.Any(note => note.Contains("another unit", StringComparison.Ordinal)) == true);
+    public void A_site_with_far_smaller_values_may_use_another_unit(string first, string second, bool isAsked)
+    {
+        Exception? error = Record.Exception(() => new StudyTrial(Glm("y ~ x"), ["y,x\n1,170\n2,181", $"y,x\n1,{first}\n3,{second}"]));
+
+        Assert.Equal(isAsked, error is not null);
+        Assert.True(error is null or AgreementException { Questions: [FedActors.Core.Findings.Finding.OtherUnits] });
+    }
 
     [Fact]
     public void A_part_of_a_name_with_signs_gets_the_advice_to_quote_it() => Assert.Contains("write `fu-days` in backquotes",

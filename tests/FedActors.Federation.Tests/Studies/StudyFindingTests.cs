@@ -1,4 +1,5 @@
 using FedActors.Analyses.Primitive;
+using FedActors.Analyses.Studies;
 using FedActors.Analyses.StudyResults;
 using FedActors.Core.Findings;
 using FedActors.Core.Randomness;
@@ -57,8 +58,9 @@ public sealed class StudyFindingTests
     [InlineData($"{Cox}, validation.folds = 2")]
     [InlineData($"{Cox}, analysis {{ baseline = common, grid = 30 }}")]
     [InlineData("analysis { kind = cox, formula = \"Surv(start, time, died) ~ x\" }")]
-    public void A_cox_model_names_a_site_that_swaps_events_and_censoring(string settings) => Assert.Equal(
-        [new Finding.ReversedLabel("c")], Prepare(settings, 1, Fault.ReversedAtC).Run().Analyses[0].Findings!);
+    public void A_cox_model_asks_about_a_site_that_swaps_events_and_censoring(string settings) => Assert.EndsWith(
+        new Finding.ReversedLabel("c").Describe(),
+        Assert.Throws<AnalysisFailedException>(() => Prepare(settings, 1, Fault.ReversedAtC).Run()).Message);
 
     [Fact]
     public void That_check_needs_the_sites_permission_and_nodes_that_know_it()

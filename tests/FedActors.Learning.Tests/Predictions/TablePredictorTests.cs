@@ -85,14 +85,14 @@ public sealed class TablePredictorTests : IDisposable
             "the model recognises none of the values of ward in this file (\"north\", \"south\") and uses \"b\" in every row: the predictions may be wrong. If the model uses other names for these values, "
                 + "map them: --set 'data.csv.spellings={\"ward\"={\"north\"=..., \"south\"=...}}', replacing the dots with \"a\" or \"b\"",
             strange.Warnings.Single());
-        Assert.Empty(known.Warnings);
+        Assert.Empty(known.Warnings.Concat(known.Questions));
     }
 
     [Fact]
     public void Numbers_in_another_unit_than_in_training_are_told()
     {
         _ = Predict("id,temp,ward\na,97.7,a\nb,98.6,b\nc,101.3,a\nd,99.1,b\ne,98.2,b\n", out TablePredictor predictor).Count();
-        Assert.Contains("the mean of temp is 98.98 here but was ", predictor.Warnings.Single());
+        Assert.Contains("the mean of temp is 98.98 here but was ", predictor.Questions.Single());
     }
 
     [Fact]

@@ -17,15 +17,15 @@ public sealed class AsianTableTests : IDisposable
     [Theory]
     [InlineData("暂无数据")]
     [InlineData("不詳")]
-    [InlineData("无")]
+    [InlineData("无", true)]
     [InlineData("データなし")]
     [InlineData("－－")]
-    public void A_word_for_missing_is_missing_among_numbers_and_a_level_among_words(string word)
+    public void A_word_for_missing_is_missing_among_numbers_and_a_level_among_words(string word, bool mayMeanZero = false)
     {
         ColumnProfile area = Profile(word, "88.5", "120.25", "64", word);
         ColumnProfile heating = Profile(word, "集中", "自采暖", "集中", word);
 
-        Assert.Equal((ColumnKind.Number, null, 3, 2), (area.Kind, area.Doubt, area.Present, area.Missing));
+        Assert.Equal((ColumnKind.Number, mayMeanZero, 3, 2), (area.Kind, area.Doubt is not null, area.Present, area.Missing));
         Assert.Equal(2, heating.Categories.Single(level => level.Value == CategoryKey.Plain(word)).Count);
     }
 

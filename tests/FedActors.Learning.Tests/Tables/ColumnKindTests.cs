@@ -225,11 +225,11 @@ public sealed class ColumnKindTests : IDisposable
     }
 
     [Fact]
-    public void A_date_that_means_no_end_is_called_odd_as_the_file_writes_it_and_can_be_made_missing()
+    public void A_date_that_means_no_end_is_asked_about_as_the_file_writes_it_and_can_be_made_missing()
     {
         string cells = string.Join(',', Enumerable.Range(0, 30).Select(i => i % 3 == 0 ? "31.12.9999" : $"{1 + (i % 28)}.03.2024"));
 
-        Assert.Contains(Open(cells, new TableOptions()).Profile.Notes, note => note.EndsWith("set data.csv.missing = [\"31.12.9999\"]", StringComparison.Ordinal));
+        Assert.Contains("set data.csv.missing = [\"31.12.9999\"]", Profile(cells, new TableOptions()).Doubt);
         Assert.Equal(10, Profile(cells, new TableOptions { MissingWords = ["31.12.9999"] }).Missing);
     }
 
@@ -260,10 +260,8 @@ public sealed class ColumnKindTests : IDisposable
         Assert.True(Profile(cells, new TableOptions()) is { Kind: ColumnKind.Category } or { Doubt: not null });
 
     [Theory]
-    [InlineData("-999", "-999")]
     [InlineData("-200.0", "-200")]
-    [InlineData("999", "999")]
-    [InlineData("9999", "9999")]
+    [InlineData("555", "555")]
     [InlineData("99", null)]
     [InlineData("0", null)]
     [InlineData("25000", null)]
@@ -279,7 +277,7 @@ public sealed class ColumnKindTests : IDisposable
     [Fact]
     public void The_advice_on_a_marker_names_other_columns_in_which_it_is_an_ordinary_value()
     {
-        string rows = string.Concat(Enumerable.Range(0, 200).Select(i => $"{(i % 20 == 3 ? 999 : i % 70)},{900 + i}\n"));
+        string rows = string.Concat(Enumerable.Range(0, 200).Select(i => $"{(i % 20 == 3 ? 555 : i % 70)},{500 + i}\n"));
 
         IReadOnlyList<string> notes = Table.Open(_directory.Write("two.csv", $"age,price\n{rows}"), new()).Profile.Notes;
 

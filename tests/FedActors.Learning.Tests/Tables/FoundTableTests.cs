@@ -20,7 +20,7 @@ public sealed class FoundTableTests : IDisposable
     [InlineData("a decimal comma", "temp,y\n\"36,5\",no\n\"39,1\",yes\n\"36,7\",no\n\"38,9\",yes\n", "temp")]
     [InlineData("a limit first", "crp,y\n<0.5,no\n12.1,yes\n0.7,no\n15.2,yes\n", "crp")]
     [InlineData("a dash first", "bmi,y\n-,no\n31.2,yes\n22.0,no\n33.4,yes\n", "bmi")]
-    [InlineData("None first", "bmi,y\nNone,no\n31.2,yes\n22.0,no\n33.4,yes\n", "bmi")]
+    [InlineData("None first", "dose,y\nNone,no\n31.2,yes\n0.0,no\n33.4,yes\n", "dose")]
     [InlineData("percent", "load,y\n12%,no\n93%,yes\n15%,no\n88%,yes\n", "load")]
     [InlineData("a unit", "temp,y\n36.5 °C,no\n39.1 °C,yes\n36.7 °C,no\n38.9 °C,yes\n", "temp")]
     [InlineData("two units", "dose,y\n500 mg,no\n1 g,yes\n500 mg,no\n1 g,yes\n250 mg,no\n", "dose=1 g,dose=250 mg,dose=500 mg")]
@@ -278,7 +278,7 @@ public sealed class FoundTableTests : IDisposable
     [InlineData("time,temp,speed,y\n-,°C,rpm,-\n1.5,30,900,ok\n2.5,61,910,nok\n2.7,33,905,ok\n", 3)]
     [InlineData("time;temp;speed;y\ns;°C;rpm;\n1,5;30;900;ok\n2,5;61;910;nok\n2,7;33;905;ok\n", 3)]
     [InlineData("time,temp,speed,y\n-,-,$,-\n1.5,30,900,ok\n2.5,61,910,nok\n2.7,33,905,ok\n", 3)]
-    [InlineData("time,temp,speed,y\n1.1,none,x,ok\n1.5,30,900,ok\n2.5,61,910,nok\n2.7,33,905,ok\n", 4)]
+    [InlineData("time,temp,speed,y\n1.1,unknown,x,ok\n1.5,30,900,ok\n2.5,61,910,nok\n2.7,33,905,ok\n", 4)]
     [InlineData("part,temp,speed,y\na,NA,NA,ok\nb,30,900,ok\na,61,910,nok\nb,33,905,ok\n", 4)]
     public void A_row_of_units_below_the_names_is_no_row(string text, int rows)
     {

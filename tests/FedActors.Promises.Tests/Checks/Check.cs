@@ -39,10 +39,11 @@ internal sealed record Check(string Name, string Title, Variants Variants, param
         ("Findings",
         [
             new("leakage", "Names a leaking column", FindingChecks.NamesLeakage, Exemption.NoColumns),
-            new("copies", "Names a site whose table was appended twice", FindingChecks.NamesCopies,
+            new("copies", "Asks about a site whose table was appended twice", FindingChecks.NamesCopies,
                 Exemption.NoColumns, Exemption.LatestRows),
-            new("reversed-label", "Names a site with a reversed label", FindingChecks.NamesReversedLabel, Exemption.NoClasses),
-            new("other-unit", "Names a site with another unit", FindingChecks.NamesOtherUnit, Exemption.NoColumns),
+            new("reversed-label", "Asks about a reversed label", FindingChecks.NamesReversedLabel, Exemption.NoClasses),
+            new("other-unit", "Asks about a site with another unit", FindingChecks.NamesOtherUnit,
+                Exemption.NoColumns, Exemption.OwnLevel),
         ]),
         ("Changing sites",
         [
@@ -87,7 +88,7 @@ internal sealed record Check(string Name, string Title, Variants Variants, param
             new("predict", "Predicts the same from the command and from C#", UseChecks.PredictsAlike),
             new("own-type", "Scores the C# type with a vector that it was trained on", UseChecks.ScoresItsOwnType,
                 Exemption.NoColumns, Exemption.NamedColumns),
-            new("shift", "Warns of new rows in another unit", UseChecks.WarnsOfShift, Exemption.NoColumns, Exemption.OwnLevel),
+            new("shift", "Asks about new rows in another unit", UseChecks.WarnsOfShift, Exemption.NoColumns, Exemption.OwnLevel),
             new("explain", "Explains a prediction", UseChecks.Explains, Exemption.TorchNetwork),
             new("export", "Exports to ONNX", UseChecks.Exports, Exemption.TorchNetwork, Exemption.NeedsHistory),
             new("rescore", "Can be scored at the sites later", UseChecks.IsScoredAtSites),

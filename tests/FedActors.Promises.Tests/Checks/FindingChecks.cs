@@ -1,6 +1,6 @@
 namespace FedActors.Promises.Tests.Checks;
 
-/// <summary>Leakage, a reversed label and another unit are named, and the advice works.</summary>
+/// <summary>Leakage is named, a faulty table stops the run with a question, and the advice works.</summary>
 internal static class FindingChecks
 {
     /// <summary>Converts creatinine from mg/dl to µmol/l.</summary>
@@ -46,20 +46,7 @@ internal static class FindingChecks
         string culprit = Draws.Start(seed, "copies").Choose(Problem.SiteNames);
         Problem doubled = kind.Draw(Shape.Ordinary, seed).ChangeSites(
             $"twice at {culprit}", site => site.Name == culprit ? site with { Rows = [.. site.Rows, .. site.Rows] } : site);
-        if (kind is not PrivateKind)
-        {
-            RequireNamed(Trial.Run(kind, doubled, kind.TakesRounds ? 1 : null), culprit, Copies);
-            return;
-        }
-
-        // No noise covers this fact about a site's rows, so only the person who holds the table may learn it.
-        string[] warnings = [.. FolderTrial.Prepare(kind, new TrialPlan(doubled)).Warnings.Split("fedactors: ")
-            .Where(warning => warning.Contains(Copies, StringComparison.Ordinal))];
-        bool isNamed = warnings.All(warning => warning.Contains(culprit, StringComparison.Ordinal))
-            && warnings.Any(warning => warning.Contains("epsilon", StringComparison.Ordinal));
-        Promise.Require(isNamed, Reason.NotNamed, $"init must warn of {culprit}'s guarantee alone: {string.Concat(warnings)}");
-        RunFinding? told = Trial.Run(kind, doubled).FindNaming(Copies);
-        Promise.Require(told is null, Reason.Disclosed, $"A private result says: {told?.Message}");
+        RequireQuestion(kind, doubled, kind.TakesRounds ? 1 : null, culprit, Copies);
     }
 
     /// <summary>A series has no other number than its label.</summary>
@@ -75,11 +62,25 @@ internal static class FindingChecks
     {
         string culprit = Draws.Start(seed, fault).Choose(Problem.SiteNames);
         Problem faulty = clean.ChangeSites($"{fault} at {culprit}", site => site.Name == culprit ? site.Change(spoil) : site);
-        RequireNamed(Trial.Run(kind, faulty, kind.BriefRounds), [culprit, .. columns]);
+        RequireQuestion(kind, faulty, kind.BriefRounds, [culprit, .. columns]);
 
         var corrected = Trial.Run(kind, kind.Draw(Shape.Ordinary, seed));
         RunFinding? alarm = corrected.FindNaming([culprit, .. columns]);
         Promise.Require(alarm is null, Reason.FalseAlarm, $"{corrected}: {alarm?.Message}");
+    }
+
+    /// <summary>Without columns, no setting could answer, so the result names the site instead.</summary>
+    private static void RequireQuestion(Kind kind, Problem faulty, int? rounds, params string[] names)
+    {
+        if (Exemption.NoColumns.Covers(kind))
+        {
+            RequireNamed(Trial.Run(kind, faulty, rounds), names);
+            return;
+        }
+
+        string question = Promise.RequireStop(() => Trial.Run(kind, faulty, rounds), $"{kind.Name} on {faulty.Name}");
+        bool isAsked = names.Append("data.csv.confirmed-").All(name => question.Contains(name, StringComparison.Ordinal));
+        Promise.Require(isAsked, Reason.NotNamed, $"No question names {string.Join(" and ", names)}: {question}");
     }
 
     private static void RequireNamed(Trial trial, params string[] names) =>

@@ -42,8 +42,10 @@ internal static class UseChecks
             trial.Problem.ChangeSites("shifted", site => site.Change(row => FindingChecks.ConvertUnit(trial.Problem, row)));
         string column = FindingChecks.NameConverted(shifted);
         bool Names(PredictionFile file) => file.Messages.Any(line => line.Contains(column, StringComparison.Ordinal));
-        Promise.Require(
-            Names(new PredictionFile(kind, trial.ModelFile, shifted)), Reason.NotNamed, $"predict does not name {column}.");
+        string question = Promise.RequireStop(() => new PredictionFile(kind, trial.ModelFile, shifted), "predict");
+        Promise.Require(question.Contains(column, StringComparison.Ordinal), Reason.NotNamed, $"predict does not name {column}.");
+        var confirmed = new PredictionFile(kind, trial.ModelFile, shifted, "--set", $"data.csv.confirmed-units+={column}");
+        Promise.Require(!Names(confirmed), Reason.AdviceFails, $"predict still names {column}.");
         Promise.Require(
             !Names(Predict(kind, trial)), Reason.FalseAlarm, $"predict names {column}, although nothing has changed.");
     }

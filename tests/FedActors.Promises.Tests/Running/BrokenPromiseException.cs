@@ -35,6 +35,21 @@ internal sealed class BrokenPromiseException(Reason reason, string message) : Ex
 
 internal static class Promise
 {
+    /// <summary>Returns the message with which a command or run has stopped.</summary>
+    public static string RequireStop(Func<object> attempt, string name)
+    {
+        try
+        {
+            attempt();
+        }
+        catch (BrokenPromiseException stop) when (stop.Reason is Reason.Refused or Reason.NoModel)
+        {
+            return stop.Message;
+        }
+
+        throw new BrokenPromiseException(Reason.NotNamed, $"{name} succeeds without a question.");
+    }
+
     public static void Require([DoesNotReturnIf(false)] bool holds, Reason reason, string otherwise)
     {
         if (!holds)

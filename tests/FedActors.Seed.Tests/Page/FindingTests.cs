@@ -22,7 +22,7 @@ public sealed class FindingTests
     public void A_finding_appears_in_the_terminal_the_JSON_the_report_and_the_dashboard(string kind)
     {
         Finding finding = CreateSample(kind);
-        Assert.NotEqual(new Finding().Describe(), finding.Describe());
+        Assert.True(finding is Finding.Note or Finding.Question);
         string words = RemoveSpaces(finding.Describe());
         ModelSummary summary = new ModelResult(Scores: null, [finding], Leak: null, Approximate: null).RenderSummary()!;
 
@@ -36,16 +36,6 @@ public sealed class FindingTests
         Assert.Contains(words, RemoveSpaces(string.Concat(StudyText.Lines(read))), StringComparison.OrdinalIgnoreCase);
         Assert.Contains(words, RemoveSpaces(report), StringComparison.OrdinalIgnoreCase);
         Assert.Equal(finding.Describe(), dashboard.RootElement.GetProperty("warnings").EnumerateArray().Single().GetString());
-    }
-
-    [Fact]
-    public void A_finding_of_a_newer_release_is_announced_instead_of_failing_the_command()
-    {
-        const string Json = """{"scores":[],"notes":[],"findings":[{"is":"not-invented-yet","site":"north"}]}""";
-
-        ModelSummary summary = JsonSerializer.Deserialize(Json, AdminJson.Default.ModelSummary)!;
-
-        Assert.Contains("this release cannot show", Assert.Single(SummaryText.Of(summary).Warnings), StringComparison.Ordinal);
     }
 
     private static string RemoveSpaces(string text) => string.Concat(text.Where(letter => !char.IsWhiteSpace(letter)));

@@ -91,17 +91,19 @@ public sealed class FaultySiteTests : IDisposable
     }
 
     [Fact]
-    public void A_column_and_a_label_in_other_units_are_named()
+    public void A_column_and_a_label_in_other_units_stop_the_run_until_they_are_confirmed()
     {
         File.WriteAllLines(_directory["rows.csv"], Enumerable.Range(0, 800)
             .Select(row => $"s{row % 4},{(60 + (row % 31)) * (row % 4 == 1 ? 1000 : 1)},"
                 + $"{(160 + (row % 29)) / (row % 4 == 2 ? 100.0 : 1)}")
             .Prepend("site,y,height"));
 
-        RunSummary run = Play("model.kind=linear", "data.csv.regression=true", Masks, "run.rounds=30");
+        string[] settings = ["model.kind=linear", "data.csv.regression=true", Masks, "run.rounds=30"];
 
-        Assert.Equal([("y", true, "s1", true), ("height", false, "s2", false)], FindAccusations(run).Cast<Finding.OtherUnits>()
-            .Select(found => (found.Column, found.IsLabel, found.Sites.Single(), found.IsLarger)));
+        string question = Assert.Throws<FedActors.Core.MalformedInputException>(() => Play(settings)).Message;
+
+        Assert.Matches("the label \"y\" has far larger values at s1 .* column \"height\" has far smaller values at s2 ", question);
+        Assert.Empty(FindAccusations(Play([.. settings, "data.csv.confirmed-units=[y, height]"])));
     }
 
     private static Finding[] FindAccusations(RunSummary run) =>

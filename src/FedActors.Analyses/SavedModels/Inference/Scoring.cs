@@ -11,6 +11,7 @@ internal sealed class Scoring : IDisposable
     /// <param name="scorer">What the predictor computes with. It is disposed with this object.</param>
     public Scoring(IPredictor predictor, ModelCard card, InputKind input, PredictionRequest request, IDisposable? scorer = null)
     {
+        (predictor as TablePredictor)?.RequireAnswers();
         _scorer = scorer;
         Card = card;
         Input = input;

@@ -29,6 +29,7 @@ internal sealed class TableEvidence
         Evidence = model.Evidence with
         {
             ReversedSites = checks.Reversed,
+            Confirmations = checks.Confirmations,
             GroupSize = checks.GroupSize ?? 1,
             OnData =
             [

@@ -250,7 +250,8 @@ internal sealed class DescribeStep(StepContext run, RunTables tables, bool isAga
             ("columns", schema.Columns.Count), ("features", schema.FeatureCount), ("classes", classes.Count));
 
         // The draft's notes include its findings.
-        IEnumerable<string> findings = Finding.DescribeAll([.. agreement.Checks.ListFindings(schema).Except(draft.Findings)]);
+        IEnumerable<string> findings =
+            agreement.Checks.ListFindings(schema).Except(draft.Findings).Select(finding => finding.Describe());
         foreach (string note in draft.Notes.Concat(findings).Append(agreement.SeriesWarning).OfType<string>())
         {
             run.Log.Event(draft.Remarks.Contains(note) ? LogLevel.Information : LogLevel.Warning, "columns", note);

@@ -18,8 +18,22 @@ internal sealed class AgreementException(string message) : Exception(message)
     /// </summary>
     public bool IsOfSettings { get => field || Setting is not null || WithheldColumn is not null; init; }
 
+    /// <summary>What the owners of the tables must answer; empty for other errors.</summary>
+    public IReadOnlyList<Finding.Question> Questions { get; private init; } = [];
+
     /// <summary>The label to declare if classes that seem misspelt are in fact distinct; null for other errors.</summary>
     public SchemaLabel? DistinctLabel { get; init; }
+
+    /// <summary>Fails the run instead of letting it wait, because nobody may be there to answer.</summary>
+    /// <exception cref="AgreementException">The sites have not answered a question among the findings.</exception>
+    public static void RequireAnswers(IEnumerable<Finding> findings, IReadOnlyList<Confirmation>? given)
+    {
+        Finding[] open = Finding.DropAnswered(findings, given);
+        if (Finding.Ask(open) is { } question)
+        {
+            throw new AgreementException(question) { IsOfSettings = true, Questions = [.. open.OfType<Finding.Question>()] };
+        }
+    }
 }
 
 /// <summary>A column whose kind or unit differs between sites, with the sentences that say so.</summary>

@@ -34,7 +34,9 @@ internal sealed record ColumnAgreement(SchemaDraft Draft, SiteChecks Checks, str
             .. Finding.ClippedValues.Find(
                 [.. sites.Where(site => site.Table.HasPeaks).Select(site => site.Site).Order(StringComparer.Ordinal)], []),
         ];
-        return new(draft, SiteChecks.Collect(sites) with { OnTables = findings }, SiteTable.SeriesWarning(tables));
+        SiteChecks checks = SiteChecks.Collect(sites) with { OnTables = findings };
+        AgreementException.RequireAnswers(checks.ListFindings(draft.Schema), checks.Confirmations);
+        return new(draft, checks, SiteTable.SeriesWarning(tables));
     }
 
     /// <summary>Returns the warning for sites that have a table but do not describe it, if no other site does.</summary>

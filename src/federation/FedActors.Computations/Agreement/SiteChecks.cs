@@ -16,11 +16,16 @@ internal sealed record SiteChecks(Dictionary<string, ColumnMagnitude[]> Magnitud
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public Finding[]? OnTables { get; init; }
 
+    /// <summary>What the sites have confirmed about their tables; null for nothing.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public Confirmation[]? Confirmations { get; init; }
+
     public static SiteChecks Collect(IReadOnlyList<(string Site, SiteTable Table)> sites) =>
         new(sites.ToDictionary(site => site.Site, site => site.Table.ListMagnitudes()), [])
         {
             GroupSize = sites.Max(site => site.Table.GroupSize),
             HasGroups = sites.Max(site => site.Table.HoldOut?.HasGroups),
+            Confirmations = SiteTable.ListConfirmations(sites),
         };
 
     /// <summary>Adds the sites' reports on the exported model.</summary>
@@ -32,9 +37,14 @@ internal sealed record SiteChecks(Dictionary<string, ColumnMagnitude[]> Magnitud
             magnitudes[site] = [.. report.Magnitudes!.OfType<ColumnMagnitude>()];
         }
 
+        IEnumerable<Confirmation> later =
+            from each in reports
+            from answer in (each.Report.Confirmations ?? []).OfType<Confirmation>()
+            select answer with { Site = each.Site };
         return this with
         {
             Magnitudes = magnitudes,
+            Confirmations = later.Any() ? [.. later.Union(Confirmations ?? [])] : Confirmations,
             Reversed = [.. reports.Where(each => each.Report.IsReversed).Select(each => each.Site)],
             GroupSize = reports.Select(each => each.Report.GroupSize).Append(GroupSize).Max(),
             HasGroups = reports.Select(each => each.Report.HasGroups).Append(HasGroups).Max(),
@@ -47,10 +57,10 @@ internal sealed record SiteChecks(Dictionary<string, ColumnMagnitude[]> Magnitud
 
     public SiteChecks AddFindings(Finding[] more) => this with { OnTables = [.. OnTables ?? [], .. more] };
 
-    /// <summary>Returns all findings on the sites' tables.</summary>
-    public Finding[] ListFindings(Schema? schema) =>
+    /// <summary>Returns the findings on the sites' tables, without the answered questions.</summary>
+    public Finding[] ListFindings(Schema? schema) => Finding.DropAnswered(
     [
         .. UnitCheck.Find(Magnitudes.Select(site => (site.Key, site.Value)), schema?.Columns.Select(each => each.Name) ?? []),
         .. OnTables ?? [],
-    ];
+    ], Confirmations);
 }

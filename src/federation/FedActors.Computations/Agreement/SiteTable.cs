@@ -152,6 +152,10 @@ internal sealed record SiteTable(string Label, IReadOnlyList<SiteColumn> Columns
     /// </summary>
     public IReadOnlyList<string>? Lacks { get; init; }
 
+    /// <inheritdoc cref="TableOptions.ListConfirmations"/>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<Confirmation>? Confirmations { get; init; }
+
     /// <summary>Null unless the sites compare their values.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public ValueOffer? Offer { get; init; }
@@ -205,6 +209,7 @@ internal sealed record SiteTable(string Label, IReadOnlyList<SiteColumn> Columns
             GivesSums = !isSmall,
             CellMin = cellMin,
             IsSmall = isSmall,
+            Confirmations = options.ListConfirmations(),
         };
     }
 
@@ -248,6 +253,17 @@ internal sealed record SiteTable(string Label, IReadOnlyList<SiteColumn> Columns
         }
 
         return IsSmall ? [] : [.. found];
+    }
+
+    /// <summary>Returns the sites' answers under their names, or null. A site in a region also answers for the region.</summary>
+    public static Confirmation[]? ListConfirmations(IEnumerable<(string Site, SiteTable Table)> sites)
+    {
+        static IEnumerable<Confirmation> Sign(string site, SiteTable table) =>
+            (table.Confirmations ?? []).OfType<Confirmation>().Select(answer => answer with { Site = site });
+        static IEnumerable<Confirmation> SignParts(string region, SiteTable table) => table.Parts?
+            .SelectMany(part => Sign(region, part.Value).Concat(Sign($"{region}/{part.Key}", part.Value))) ?? [];
+        Confirmation[] all = [.. sites.SelectMany(each => Sign(each.Site, each.Table).Concat(SignParts(each.Site, each.Table)))];
+        return all is [] ? null : all;
     }
 
     /// <summary>Returns the findings on the sites that use only a sample. A region stands for its sites.</summary>

@@ -39,17 +39,17 @@ internal sealed record SiteHoldOut(bool IsNeeded, bool HasCopies, bool HasGroups
 /// <summary>Finds in the sites' descriptions what makes a run's test rows unreliable.</summary>
 internal sealed class SplitAgreement(IReadOnlyList<(string Site, SiteTable Table)> sites)
 {
-    /// <summary>Adds what a study with test rows must know about the sites' groups, copies and earlier splits.</summary>
+    /// <summary>Adds what a study with test rows must know about the sites' groups and earlier splits.</summary>
     public Study Apply(StudyPlan plan, Study study)
     {
         if (!plan.HoldsOut)
         {
-            return ReportCopiesInAnalysis(study);
+            return study;
         }
 
         var editions = new EditionAgreement(plan, sites);
         string[] earlier = [.. editions.ListSitesWithout(Capability.SharedHoldOut).Order(StringComparer.Ordinal)];
-        study = study.AddFindings(FindCopies()) with { HasGroups = sites.Any(each => each.Table.HoldOut is { HasGroups: true }) };
+        study = study with { HasGroups = sites.Any(each => each.Table.HoldOut is { HasGroups: true }) };
         return editions.NeedsSharedHoldOut ? study.AddFindings(Finding.EarlierSplit.Find(earlier)) : study;
     }
 
@@ -57,12 +57,7 @@ internal sealed class SplitAgreement(IReadOnlyList<(string Site, SiteTable Table
     public Finding[] CheckRounds() =>
         [.. FindCopies(), .. Finding.EarlierSplit.Find(Name(table => table is { HoldOut: null, GroupSize: not null }))];
 
-    /// <summary>An analysis has no summary of a model to show its findings, so its reports take them from the notes.</summary>
-    private Study ReportCopiesInAnalysis(Study study) => FindCopies() is [var copies]
-        ? study.AddFindings([copies]) with { Notes = [.. study.Notes ?? [], copies.Describe().TrimEnd('.')] }
-        : study;
-
-    private Finding[] FindCopies() => Finding.CopiedRows.Find(Name(table => table.HoldOut is { HasCopies: true }));
+    public Finding[] FindCopies() => Finding.CopiedRows.Find(Name(table => table.HoldOut is { HasCopies: true }));
 
     private string[] Name(Func<SiteTable, bool> applies) =>
         [.. sites.Where(each => applies(each.Table)).Select(each => each.Site).Order(StringComparer.Ordinal)];

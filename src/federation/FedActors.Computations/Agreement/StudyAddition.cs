@@ -11,6 +11,9 @@ internal sealed record StudyAddition(string Site, IReadOnlyDictionary<string, st
 
     public IReadOnlyList<string>? MissingWords { get; init; }
 
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public Confirmation[]? Confirmations { get; init; }
+
     /// <summary>The site's budget after a private run; null for other runs.</summary>
     public BudgetBalance? Budget { get; init; }
 
@@ -25,6 +28,7 @@ internal sealed record StudyAddition(string Site, IReadOnlyDictionary<string, st
         {
             Columns = [.. study.Columns.Select(Append)],
             Privacy = Budget is null ? study.Privacy : study.Privacy!.AddBudget(Site, Budget),
+            Confirmations = Confirmations is null ? study.Confirmations : [.. study.Confirmations ?? [], .. Confirmations],
             CellMin = Math.Max(study.CellMin, CellMin),
             RowsPerPerson = Math.Max(study.RowsPerPerson, RowsPerPerson),
             MissingWords = MissingWords is null or [] ? study.MissingWords : [.. (study.MissingWords ?? []).Union(MissingWords)],

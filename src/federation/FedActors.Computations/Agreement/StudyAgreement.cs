@@ -13,7 +13,7 @@ internal sealed class StudyAgreement(StudyOptions run, bool isMasked)
     public Study Reach(AnalysisNeeds needs, IReadOnlyList<(string Site, SiteTable Table)> sites)
     {
         Study study = run.PrivateStudy() is { } declared
-            ? SitePrivacy.Merge(declared, isMasked, sites, MayChange)
+            ? SitePrivacy.Merge(declared, isMasked, sites, MayChange) with { Confirmations = SiteTable.ListConfirmations(sites) }
             : StudyMerge.Run(run.Plan, needs, sites) with { Core = ChooseCore(sites) };
         if (KindAgreement.WarnOfUndeclared(run, sites.Select(site => site.Table)) is [var undeclared])
         {
@@ -67,7 +67,10 @@ internal sealed class StudyAgreement(StudyOptions run, bool isMasked)
         }
 
         StudyAddition addition = new StudyGrowth(run, study).Review(site, table);
-        return addition with { Findings = [.. addition.Findings, .. CompareUnits(study, founders, site, table)] };
+        Confirmation[]? given = SiteTable.ListConfirmations([(site, table)]);
+        Finding[] copies = new SplitAgreement([(site, table)]).FindCopies();
+        AgreementException.RequireAnswers([.. copies, .. CompareUnits(study, founders, site, table)], given);
+        return addition with { Confirmations = given };
     }
 
     private static Finding[] CompareUnits(Study study, SiteChecks founders, string site, SiteTable table)
@@ -75,7 +78,8 @@ internal sealed class StudyAgreement(StudyOptions run, bool isMasked)
         (string, ColumnMagnitude[])[] first = [.. founders.Magnitudes.Select(each => (each.Key, each.Value))];
         IEnumerable<string> alike =
             study.Columns.Select(column => column.Name).Where(name => UnitCheck.Find(first, [name]) is []);
-        return UnitCheck.Find([.. first, (site, table.ListMagnitudes())], alike);
+        return [.. UnitCheck.Find([.. first, (site, table.ListMagnitudes())], alike).OfType<Finding.OtherUnits>()
+            .Select(found => found.Sites.Contains(site) ? found : found with { Sites = [site], IsLarger = !found.IsLarger })];
     }
 
     /// <summary>A model shows findings in its summary. An analysis has none, and repeats them as notes.</summary>

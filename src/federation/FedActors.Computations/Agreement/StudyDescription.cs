@@ -33,6 +33,7 @@ internal static class StudyDescription
         HasDependentRows = table is { Options.Label: null, Sides: null } ? null
             : table.Groups is not null || table.Times is not null,
         GroupName = table.Series is null ? null : table.Options.Group,
+        Confirmations = table.Options.ListConfirmations(),
         HoldOut = SiteHoldOut.Describe(table, cellMin),
     }, table);
 

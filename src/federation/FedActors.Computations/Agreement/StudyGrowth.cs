@@ -19,8 +19,7 @@ internal sealed class StudyGrowth(StudyOptions run, Study study)
         // A site that described its table before the run began has withheld nothing.
         table = study.IsMasked ? StudyWords.Withhold(table, StudyWords.ListLevels(study)) : table;
         Dictionary<string, string[]> levels = [];
-        List<Finding> findings = [.. Finding.CopiedRows.Find(table.HoldOut is { HasCopies: true } ? [site] : [])];
-        findings.AddRange([.. RowMemory.Check([(site, table)]), .. SiteTable.ListSamples([(site, table)])]);
+        List<Finding> findings = [.. RowMemory.Check([(site, table)]), .. SiteTable.ListSamples([(site, table)])];
         foreach (StudyColumn column in study.Columns)
         {
             SiteColumn own = Match(column, table);

@@ -82,10 +82,10 @@ internal sealed class StudyMerge
         RequireUsed(columns, StudySettings.Reference, _plan.References?.Keys);
         RequireUsed(columns, StudySettings.Levels, _plan.Levels?.Keys);
         NoteMissingWords();
+        var split = new SplitAgreement(_sites);
         Finding[] units = _scoredUnits ?? FindOtherUnits(columns.Select(column => column.Name));
-
-        // Trees show their findings in the model's summary.
-        _notes.AddRange(_plan.HoldsOut ? [] : Finding.DescribeAll(units).Select(text => text.TrimEnd('.')));
+        Confirmation[]? confirmations = SiteTable.ListConfirmations(_members);
+        AgreementException.RequireAnswers([.. units, .. split.FindCopies()], confirmations);
         string[] regions = [.. _members.Where(each => each.Table.Parts is not null).Select(each => each.Site)];
         if (regions.Length > 0)
         {
@@ -121,19 +121,23 @@ internal sealed class StudyMerge
             CellMin = cellMin, RowsPerPerson = countsPeople ? rowsPerPerson : 0, AuthorsFit = authors,
             Notes = _notes.Count > 0 ? _notes : null, Regions = regions.Length > 0 ? regions : null,
             Label = _features is null ? null : _needs.Outcome, MissingWords = _features?.MissingWords(columns),
-            Findings = units is [] ? null : units,
+            Confirmations = confirmations,
             GroupName = _sites.Select(each => each.Table.GroupName).OfType<string>().FirstOrDefault(),
             Edition = _edition, Remarks = remarks is [] ? null : remarks,
         };
-        return new SplitAgreement(_sites).Apply(_plan, study);
+        return split.Apply(_plan, study);
     }
 
     private IEnumerable<string> Named => _needs.Columns.Concat(_needs.OptionalColumns);
 
     private bool ForecastsFromOrigin => _edition.Has(Capability.OriginForecasts);
 
+    /// <summary>A forecast is relative to its series' own level, so shops or meters of any size can share a run.</summary>
     private Finding[] FindOtherUnits(IEnumerable<string> columns) =>
-        UnitCheck.Find(_sites.Select(each => (each.Site, each.Table.ListMagnitudes())), columns);
+    [
+        .. UnitCheck.Find(_sites.Select(each => (each.Site, each.Table.ListMagnitudes())), columns)
+            .Where(found => !(_plan.Forecasts && found is Finding.OtherUnits { IsLabel: true })),
+    ];
 
     private void RequireUsed(List<StudyColumn> columns, string setting, IEnumerable<string>? stated)
     {

@@ -32,6 +32,10 @@ internal sealed record JudgedModel(int Classes, int Outputs)
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool IsReversed { get; init; }
 
+    /// <summary>What a site that has joined later confirms about its table; otherwise null.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<Confirmation>? Confirmations { get; init; }
+
     /// <summary>The magnitudes of a table that the site has not described, because it joined later; otherwise null.</summary>
     public ColumnMagnitude[]? Magnitudes { get; init; }
 

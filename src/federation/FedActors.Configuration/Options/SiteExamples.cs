@@ -53,6 +53,9 @@ internal record SiteExamples(
     /// <summary>Returns the findings on the data, for the run's summary.</summary>
     public virtual Finding[] CheckData(FederationOptions run) => [.. ScarceClasses];
 
+    /// <inheritdoc cref="ModelEvidence.Confirmations"/>
+    public virtual Confirmation[]? ListConfirmations(FederationOptions run) => null;
+
     /// <summary>Returns the notes on what the choice of test examples relies on.</summary>
     public virtual string[] DescribeSplit(FederationOptions run) => [];
 

@@ -55,6 +55,21 @@ internal static class CsvSettings
             "Columns that are used despite many uncommon values, unless those look like serial numbers, hashes, names or "
             + "addresses. It allows no value to leave a site.")
             .In(OwnTable)
+        .Set("confirmed-values", Texts, o => o.ConfirmedValues,
+            "Columns in which outlying numbers such as -999 or 9999 are real values. Otherwise a run that uses such a column "
+            + "stops and asks whether they mark missing values.")
+            .OmittedIfUsual().In(OwnTable)
+        .Set("confirmed-units", Texts, o => o.ConfirmedUnits,
+            "Columns whose unit is right, although their values are far larger or smaller than at the other sites or, for "
+            + "predict, than in training. Otherwise the command stops and asks.")
+            .OmittedIfUsual().In(OwnTable)
+        .Set("confirmed-label", Flag, o => o.ConfirmedLabel,
+            "Whether the label is known to be coded as at the other sites. Otherwise a run fails with a question if its model "
+            + "is clearly worse than guessing at this site.")
+            .OmittedIfUsual().In(OwnTable)
+        .Set("confirmed-copies", Flag, o => o.ConfirmedCopies,
+            "Whether identical rows are different cases. Otherwise a run stops and asks if the table looks appended to itself.")
+            .OmittedIfUsual().In(OwnTable)
         .Set("shared-values", TreeSettings.ByColumn((section, path) => section.Strings(path), Texts.Json), o => o.SharedValues,
             (o, v) => v.Count == 0 ? o : o with { SharedValues = v },
             "For each long list, the values that may leave the site without an allowance, such as { diagnosis = [I10, J45] }. "

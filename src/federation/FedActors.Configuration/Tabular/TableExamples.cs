@@ -18,6 +18,9 @@ internal sealed record TableExamples(
     /// <summary>What was found while the sites agreed on their columns; null if they have not described them.</summary>
     public IReadOnlyList<Finding>? AgreedFindings { get; init; }
 
+    /// <summary>What the sites have confirmed in their descriptions; null for nothing.</summary>
+    public Confirmation[]? AgreedConfirmations { get; init; }
+
     /// <summary>The sites or files for which <see cref="SiteRows.TestsOnCopies"/> holds.</summary>
     public IReadOnlyList<string> CopiedTables { get; init; } = [];
 
@@ -29,13 +32,25 @@ internal sealed record TableExamples(
 
     public override string? SeriesWarning => SeriesColumn is { } column ? TimeSeries.Warning(column) : null;
 
-    public override Finding[] CheckData(FederationOptions run) =>
-    [
-        .. AgreedFindings
-            ?? [.. FindOtherUnits(), .. Finding.CopiedRows.Find(CopiedTables), .. Finding.ClippedValues.Find([], ClippedColumns)],
-        .. ScarceClasses,
-        .. RunSplit.ForRounds(run, HasGroups).FindSeenRows(),
-    ];
+    /// <exception cref="MalformedInputException">The tables raise a question that their settings do not answer.</exception>
+    public override Finding[] CheckData(FederationOptions run)
+    {
+        Finding[] doubts = AgreedFindings is null ? [.. FindOtherUnits(), .. Finding.CopiedRows.Find(CopiedTables)] : [];
+        if (Finding.Ask(Finding.DropAnswered(doubts, ListConfirmations(run))) is { } question)
+        {
+            throw new MalformedInputException($"run {run.Name}", question);
+        }
+
+        return
+        [
+            .. AgreedFindings ?? Finding.ClippedValues.Find([], ClippedColumns),
+            .. ScarceClasses,
+            .. RunSplit.ForRounds(run, HasGroups).FindSeenRows(),
+        ];
+    }
+
+    public override Confirmation[]? ListConfirmations(FederationOptions run) =>
+        AgreedFindings is null ? run.Data.Csv.Table.ListConfirmations() : AgreedConfirmations;
 
     public override string[] DescribeSplit(FederationOptions run) => RunSplit.DescribeAssumption(run, HasGroups);
 

@@ -177,7 +177,7 @@ internal sealed record UnscoredRun(
             return evidence with { Sites = unscored, OnData = Differences };
         }
 
-        evidence = evidence with { OnData = [.. Differences, .. Task.DataFindings] };
+        evidence = evidence with { OnData = [.. Differences, .. Task.DataFindings], Confirmations = Task.Confirmations };
         if (disclosed is not null)
         {
             return evidence with { Sites = sites, ReversedSites = disclosed.Reversed };

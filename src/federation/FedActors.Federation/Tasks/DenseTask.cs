@@ -35,6 +35,7 @@ internal static class DenseTask
             ChartPartition = examples.Picture,
             DataLines = [.. examples.Lines, .. ValidationSplit.NotesOn(options, examples), .. examples.DescribeSplit(options)],
             DataFindings = examples.CheckData(options),
+            Confirmations = examples.ListConfirmations(options),
             Inputs = new(options, examples) { Spec = spec },
             SiteNames = examples.Train[0].Picture is null ? examples.Names : null,
             SeriesWarning = examples.SeriesWarning,

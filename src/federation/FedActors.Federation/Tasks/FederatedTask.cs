@@ -67,6 +67,9 @@ internal sealed record FederatedTask(ISiteTrainers Sites, ModelVector InitialMod
     /// <summary>The names that the data give to real sites; null unless a dense model trains on their rows.</summary>
     public IReadOnlyList<string>? SiteNames { get; init; }
 
+    /// <inheritdoc cref="ModelEvidence.Confirmations"/>
+    public IReadOnlyList<Confirmation>? Confirmations { get; init; }
+
     /// <inheritdoc cref="SiteExamples.SeriesWarning"/>
     public string? SeriesWarning { get; init; }
 

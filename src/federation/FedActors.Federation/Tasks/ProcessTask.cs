@@ -98,6 +98,7 @@ internal static class ProcessTask
                 GroupSize = examples?.GroupSize ?? 1,
                 IsInTimeOrder = centres.IsInTimeOrder,
                 DataFindings = examples?.CheckData(options) ?? [],
+                Confirmations = examples?.ListConfirmations(options),
                 Inputs = options.Model.IsBuiltInNetwork ? new(options, examples!) { Start = start } : null,
                 Part = part,
                 Rest = rest,

@@ -13,7 +13,7 @@ internal sealed record SummaryText(
     {
         string[] warnings =
         [
-            .. Finding.DescribeAll(summary.Findings ?? []),
+            .. (summary.Findings ?? []).Select(finding => finding.Describe()).Distinct(),
             .. FindingList.Read(summary with { Findings = null }).Select(finding => finding.Message),
         ];
         if (summary.Scores is not [var main, ..])

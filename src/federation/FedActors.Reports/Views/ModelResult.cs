@@ -9,6 +9,9 @@ internal sealed record ModelResult(ModelSummary? Scores, IReadOnlyList<Finding> 
 {
     private const string NoLosses = "The rounds disclosed no losses, so overfitting and an early end could not be checked.";
 
+    /// <inheritdoc cref="ModelSummary.Question"/>
+    public string? Question { get; private init; }
+
     /// <param name="partialCause">Why the run was cut short, or null.</param>
     public static ModelResult Assess(ModelFacts model, RunEndReason? partialCause)
     {
@@ -29,11 +32,15 @@ internal sealed record ModelResult(ModelSummary? Scores, IReadOnlyList<Finding> 
             evidence = evidence with { Summary = evidence.Summary! with { Groups = scores.Groups } };
         }
 
-        return new ModelResult(scores, Finding.FindAll(evidence), leak, approximate);
+        // An experiment may spoil its sites on purpose, and only a table has settings that can answer.
+        Finding[] findings = Finding.FindAll(evidence);
+        bool asks = evidence.HasRealSites && model.Card.Schema is { Picture: null };
+        return new ModelResult(scores, findings, leak, approximate) { Question = asks ? Finding.Ask(findings) : null };
     }
 
     /// <summary>Returns the scores and the findings in the form that JSON has and <see cref="SummaryText"/> words.</summary>
-    public ModelSummary? RenderSummary() => ModelSummary.AddFindings(Scores, Findings);
+    public ModelSummary? RenderSummary() =>
+        ModelSummary.AddFindings(Scores, Findings) is { } summary ? summary with { Question = Question } : null;
 
     /// <summary>Sites that train in rounds report no sums by group or time, so the intervals assume the worst.</summary>
     private static ModelSummary AllowForUnits(ModelSummary scores, ModelEvidence evidence)

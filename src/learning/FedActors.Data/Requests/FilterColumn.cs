@@ -124,7 +124,9 @@ internal sealed class FilterColumn
     /// </summary>
     private Func<CellRows, double?> Numbers(ColumnKind kind)
     {
-        if ((_profile.Doubt ?? (kind == ColumnKind.Date ? _profile.DateDoubt : _profile.NumberDoubt)) is { } doubt)
+        // A filter or an expression may be the answer to an open meaning. If it is not, its result has the same doubt.
+        string? ofCells = _profile.HasOpenMeaning ? null : _profile.Doubt;
+        if ((ofCells ?? (kind == ColumnKind.Date ? _profile.DateDoubt : _profile.NumberDoubt)) is { } doubt)
         {
             throw Misfit($"is ambiguous: {doubt}");
         }

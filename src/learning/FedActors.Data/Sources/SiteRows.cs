@@ -59,8 +59,8 @@ internal sealed class SiteRows : IDisposable
     /// <summary>The sides that a node has settled against its earlier runs; null if they are as drawn.</summary>
     public Side[]? SettledSides { get; set; }
 
-    /// <summary>Whether the source looks appended to itself.</summary>
-    public bool HasCopies => _source.HasCopies;
+    /// <summary>Whether the source looks appended to itself, and its owner has not confirmed the equal rows.</summary>
+    public bool HasCopies => !Table.Options.ConfirmedCopies && _source.HasCopies;
 
     /// <summary>Whether test rows have copies among the training rows, because the source looks appended to itself.</summary>
     public bool TestsOnCopies => Data.TestShare > 0 && TimeColumn is null && HasCopies;

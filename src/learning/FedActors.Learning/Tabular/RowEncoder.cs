@@ -21,7 +21,6 @@ internal sealed class RowEncoder
     private readonly Dictionary<(string Column, string Value), long> _unknown = [];
     private readonly RowGaps _gaps;
     private readonly string[] _conversion = [];
-    private ILookup<string, TrainedRange>? _ranges;
     private long _emptyRows;
 
     public RowEncoder(Table table, TableModel model, IReadOnlyList<string> kept)
@@ -51,8 +50,10 @@ internal sealed class RowEncoder
     public bool HasLabel => _label is not null;
 
     /// <summary>Warnings about columns that are unlike those of training. They are shown before any prediction.</summary>
-    public IReadOnlyList<string> Warnings =>
-        [.. _conversion, .. _columns.Select(each => Unheard(each) ?? FindShift(each)).OfType<string>()];
+    public IReadOnlyList<string> Warnings => [.. _conversion, .. _columns.Select(Unheard).OfType<string>()];
+
+    /// <summary>What only the table's owner can know about its numbers. Each ends with the setting that answers it.</summary>
+    public IEnumerable<string> Questions => _columns.Select(each => AskAboutCells(each) ?? FindShift(each)).OfType<string>();
 
     /// <summary>Notes about filled and unknown values.</summary>
     public IReadOnlyList<string> Notes
@@ -83,6 +84,8 @@ internal sealed class RowEncoder
             return notes;
         }
     }
+
+    private ILookup<string, TrainedRange> Ranges => field ??= _model.Ranges.ToLookup(range => range.Column);
 
     private bool KeepsMissing => _model.Features.Gaps == GapPolicy.Keep;
 
@@ -173,18 +176,31 @@ internal sealed class RowEncoder
             + $"{ColumnAdvice.HowToMap(column.Name, [.. words.Take(NamedMax)], column.Categories)}";
     }
 
-    /// <summary>Returns a warning if a column's numbers are far from those of training; otherwise null.</summary>
+    /// <summary>A number that training has seen is no code, or its owner has confirmed it then.</summary>
+    private string? AskAboutCells(ColumnEncoder encoder)
+    {
+        if (encoder is not { Column.HasCategories: false, Profile: { HasOpenMeaning: true } profile })
+        {
+            return null;
+        }
+
+        bool isKnown = profile.DoubtCause == DoubtCause.MissingCode && Ranges[encoder.Column.Name].Any()
+            && Ranges[encoder.Column.Name].All(range => range.Contains(profile.Quantiles[0]) && range.Contains(profile.Quantiles[^1]));
+        return isKnown ? null : $"column \"{profile.Name}\": {profile.Doubt}";
+    }
+
+    /// <summary>Returns a question if a column's numbers are far from those of training; otherwise null.</summary>
     private string? FindShift(ColumnEncoder encoder)
     {
-        if (encoder is not { Column.Kind: ColumnKind.Number, Serials: null, Profile: { } profile })
+        if (encoder is not { Column.Kind: ColumnKind.Number, Serials: null, Profile: { } profile }
+            || DataRequest.Names(_table.Options.ConfirmedUnits, encoder.Column.Name))
         {
             return null;
         }
 
         ColumnProfile found =
             profile.IsPercent && encoder.Column.Unit == SchemaColumn.Percent ? profile.WithoutPercent() : profile;
-        _ranges ??= _model.Ranges.ToLookup(range => range.Column);
-        return _ranges[encoder.Column.Name].Select(range => range.FindShift(found)).FirstOrDefault(shift => shift is not null);
+        return Ranges[encoder.Column.Name].Select(range => range.FindShift(found)).FirstOrDefault(shift => shift is not null);
     }
 
     /// <summary>Returns advice if rows get no prediction because of a column's unknown levels; otherwise null.</summary>

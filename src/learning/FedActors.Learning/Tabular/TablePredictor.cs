@@ -44,11 +44,23 @@ internal class TablePredictor : IPredictor
 
     public IReadOnlyList<string> Warnings => [.. _model.Warnings, .. _rows.Warnings];
 
+    /// <inheritdoc cref="RowEncoder.Questions"/>
+    public IReadOnlyList<string> Questions => [.. _rows.Questions];
+
     public IReadOnlyList<string> Notes =>
         [.. _model.Notes, .. _table.Profile.Surprises, .. DescribeRows(), .. _explainer?.Notes ?? []];
 
     /// <summary>The metrics of the predictions; null if no scored row has a label.</summary>
     public ModelMetrics? Metrics => _counts is { Examples: > 0 } ? ModelMetrics.Of(_counts, _schema.Label.IsClass ? _schema.Label.Classes : null) : null;
+
+    /// <exception cref="MalformedInputException">The table's numbers may not mean what those of training did.</exception>
+    public void RequireAnswers()
+    {
+        if (Questions is [_, ..] questions)
+        {
+            throw new MalformedInputException(_table.Profile.Source, string.Join(" Also, ", questions));
+        }
+    }
 
     /// <summary>Opens a table using the schema's column kinds and missing-value markers.</summary>
     public static Table OpenTable(string path, Schema schema, TableOptions options) =>

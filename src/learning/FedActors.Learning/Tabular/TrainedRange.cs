@@ -6,7 +6,7 @@ internal sealed record TrainedRange(string Column, double Low, double High, stri
 {
     private const int RowsMin = 5, Deviations = 5, ShrinkFactor = 5;
 
-    // The chance of a warning for rows that are drawn like the training rows.
+    // The chance of a question for rows that are drawn like the training rows.
     private const double ChanceMax = 1e-5;
 
     /// <summary>At least this share of the training values lay in the range. If null, the range is for the mean.</summary>
@@ -39,13 +39,14 @@ internal sealed record TrainedRange(string Column, double Low, double High, stri
 
     public static string Format(double value) => Math.Abs(value) is >= 1000 and < 1e15 ? $"{value:0}" : $"{value:G4}";
 
-    /// <summary>Returns a warning if a table's column contradicts the range; otherwise null.</summary>
+    /// <summary>Returns a question if a table's column contradicts the range; otherwise null.</summary>
     public string? FindShift(ColumnProfile found) => found.Sample.Count >= RowsMin && Contradicts(found)
         ? $"the mean of {Column} is {Format(found.Mean)} here but {Origin}, and its values run from {Format(found.Sample[0])} "
-            + $"to {Format(found.Sample[^1])}: are the units different? If so, the predictions are wrong"
+            + $"to {Format(found.Sample[^1])}: are the units different? If so, convert them with data.derive. If not, "
+            + $"list \"{Column}\" in data.csv.confirmed-units."
         : null;
 
-    private bool Contains(double value) => value >= Low && value <= High;
+    public bool Contains(double value) => value >= Low && value <= High;
 
     private bool Contradicts(ColumnProfile found)
     {

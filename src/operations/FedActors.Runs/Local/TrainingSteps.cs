@@ -108,6 +108,7 @@ internal sealed class TrainingSteps : IDisposable
     private RunSummary Score(UnscoredRun trained, CancellationToken stop)
     {
         RunSummary summary = trained.Score();
+        summary.Quality?.RequireAnswers(summary.Scenario);
         var scored = new ScoredTraining(Backend, trained, summary, DescribeModel(summary), () => AssembleModel(summary))
         {
             ComparesSites = ComparesSites, KeepsPersonalModels = KeepsPersonalModels,

@@ -35,6 +35,12 @@ internal class ClusterRun(ClusterConnection cluster, string name) : RunHandle
 
         CentresSummary scores = WaitForScores(cancellation);
         cancellation.ThrowIfCancellationRequested();
+        if (result.Status.Predecessor is null)
+        {
+            // A successor's verdict rejects such a model.
+            scores.Summary?.RequireAnswers(name);
+        }
+
         return result with { Scores = scores };
     }
 

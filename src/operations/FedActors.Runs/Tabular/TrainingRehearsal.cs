@@ -77,6 +77,7 @@ internal sealed class TrainingRehearsal
                 {
                     Schema = schema?.Deriving(_run.Data.Request.Derive),
                     AgreedFindings = agreement?.Checks.ListFindings(schema),
+                    AgreedConfirmations = agreement?.Checks.Confirmations,
                     Notes =
                     [
                         .. joined.Notes, .. _notes.Concat(remarks).Select(remark => $"note: {remark}"),

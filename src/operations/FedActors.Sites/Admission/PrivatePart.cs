@@ -17,8 +17,11 @@ internal sealed class PrivatePart(PrivateStudy study, PrivateTable table, Privat
     public SiteConsent? Consent { get; init; }
 
     /// <summary>What the site sends instead of a description of its table.</summary>
-    public SiteTable Statement =>
-        new("", []) { GivesSums = false, Privacy = terms with { Recipe = study.Recipe }, Consent = Consent };
+    public SiteTable Statement => new("", [])
+    {
+        GivesSums = false, Privacy = terms with { Recipe = study.Recipe }, Consent = Consent,
+        Confirmations = table.Confirmations,
+    };
 
     /// <summary>Returns why the site refuses the announced sites, as a clause, or null.</summary>
     public string? ValidateSites(RunBrief brief, RunDescription description) => brief switch

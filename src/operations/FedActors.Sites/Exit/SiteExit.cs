@@ -245,6 +245,7 @@ internal sealed class SiteExit(
         JudgedModel described = report with
         {
             Magnitudes = table.ListMagnitudes(), GroupSize = table.GroupSize, HasGroups = table.HoldOut?.HasGroups,
+            Confirmations = table.Confirmations,
         };
         SiteLogEntry entry = Release(part, "columns", "names and orders of magnitude of the numeric columns") with
         {

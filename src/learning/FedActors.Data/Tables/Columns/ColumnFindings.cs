@@ -19,6 +19,12 @@ internal sealed class ColumnFindings(TableOptions options, ColumnClassifier judg
         (ColumnKind kind, string? doubt) = MixedColumn.KindOf(column, options);
         DoubtCause cause = doubt is null ? judge.FindOpenFormat(column, kind) : DoubtCause.OtherCells;
         doubt ??= judge.Doubt(column, kind);
+        IReadOnlyList<string> stray = cause == DoubtCause.OtherCells ? MixedColumn.ListStrayWords(column) : [];
+        if (doubt is null && MissingCodes.Find(column, kind, Others, options) is { } open)
+        {
+            (cause, doubt, stray) = open;
+        }
+
         ColumnProfile profile = kind is ColumnKind.Category ? OfWords(doubt) : OfNumbers(kind, doubt);
 
         // Either order of day and month gives a stamp, so nobody has to be asked.
@@ -27,7 +33,7 @@ internal sealed class ColumnFindings(TableOptions options, ColumnClassifier judg
         {
             PassedOver = profile.PassedOver ?? column.Role.Objection ?? (isOpenStamp ? Stamp : null),
             Choice = MixedColumn.ListOtherKinds(column, kind),
-            DoubtCause = cause, StrayWords = cause == DoubtCause.OtherCells ? MixedColumn.ListStrayWords(column) : [],
+            DoubtCause = cause, StrayWords = stray,
             NumberDoubt = judge.Doubt(column, ColumnKind.Number), DateDoubt = judge.Doubt(column, ColumnKind.Date),
             NumbersMean = MeanOf(column.Numbers), DatesMean = MeanOf(column.Dates),
         };

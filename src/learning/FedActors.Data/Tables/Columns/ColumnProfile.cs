@@ -107,7 +107,10 @@ internal sealed record ColumnProfile(string Name, ColumnKind Kind)
     /// <summary>Which question <see cref="Doubt"/> asks.</summary>
     public DoubtCause DoubtCause { get; init; }
 
-    /// <summary>The words among numbers or dates, if they are so few that they may stand for missing values.</summary>
+    /// <summary>Whether every cell can be read, and <see cref="Doubt"/> asks only what some of them mean.</summary>
+    public bool HasOpenMeaning => DoubtCause is DoubtCause.MissingCode or DoubtCause.NoneOrZero;
+
+    /// <summary>The words or codes among numbers or dates, if they are so few that they may stand for missing values.</summary>
     public IReadOnlyList<string> StrayWords { get; init; } = [];
 
     /// <summary>Null if the column's kind is stated or stored, or if no other fits.</summary>
@@ -139,6 +142,10 @@ internal sealed record ColumnProfile(string Name, ColumnKind Kind)
         DoubtCause.DateOrder => "its dates may begin with the day or with the month, so the site must set data.csv.dates",
         DoubtCause.DecimalMark => "its decimal separator is unclear, so the site must set data.csv.decimal",
         DoubtCause.OtherCells => "some cells are of another kind, so the site must correct them or list them in data.csv.missing",
+        DoubtCause.MissingCode => "some numbers look like codes for a missing value, so the site must list them in "
+            + "data.csv.missing, or the column in data.csv.confirmed-values",
+        DoubtCause.NoneOrZero =>
+            "a word may mean 0 or a missing value, so the site must list it in data.csv.spellings or data.csv.missing",
         _ => "the site must correct its export or its data.csv settings",
     };
 
@@ -178,4 +185,10 @@ internal enum DoubtCause
     OtherCells,
     DateOrder,
     DecimalMark,
+
+    /// <summary>Numbers such as -999 may stand for missing values.</summary>
+    MissingCode,
+
+    /// <summary>A word such as "none" may mean 0.</summary>
+    NoneOrZero,
 }

@@ -1,8 +1,8 @@
 namespace FedActors.Data.Tables.Columns;
 
 /// <summary>
-/// Finds numbers that are probably missing-value codes, such as -999 or 9999: they occur repeatedly and lie far from all other
-/// values.
+/// Finds numbers that occur repeatedly and lie far from all other values, such as a 0 among blood pressures. They get a note;
+/// <see cref="MissingCodes"/> asks about the customary codes.
 /// </summary>
 internal static class OddNumbers
 {
@@ -34,7 +34,6 @@ internal static class OddNumbers
             $"If they represent missing values, set data.csv.missing = [{Quote.List(numbers)}]{caution}")
         {
             AffectsPrediction = true,
-            IsDoubtful = found.Any(odd => odd.Number <= -9 || AreNines(odd.Number)),
         };
     }
 
@@ -50,8 +49,8 @@ internal static class OddNumbers
         size is >= 99 and < 1e9 && size + 1 == Math.Pow(10, Math.Round(Math.Log10(size + 1)));
 
     /// <summary>Formats a number for a message. A date is formatted as it appears in the file, such as 9999-12-31.</summary>
-    private static string TextOf(float number, ColumnScan column) =>
-        column.Words?.Values.FirstOrDefault(word => word.Kind == WordKind.Date && (float)word.Value == number)?.First.Text ?? number.ToString(NumberFormatInfo.InvariantInfo);
+    public static string TextOf(double number, ColumnScan column) =>
+        column.Words?.Values.FirstOrDefault(word => word.Kind == WordKind.Date && (float)word.Value == (float)number)?.First.Text ?? number.ToString(NumberFormatInfo.InvariantInfo);
 
     private static IReadOnlyList<float> Of(List<float> sample)
     {

@@ -13,9 +13,6 @@ internal sealed record ReaderDecision(string Action, string Evidence, string Ove
     /// <summary>Whether the choice also matters if a model's schema fixes the kinds and levels of the columns.</summary>
     public bool AffectsPrediction { get; init; }
 
-    /// <summary>Whether the choice is probably wrong, so that the user should answer.</summary>
-    public bool IsDoubtful { get; init; }
-
     /// <summary>Combines the decisions that differ only in their evidence.</summary>
     public static IEnumerable<ReaderDecision> Combine(IEnumerable<ReaderDecision> decisions) => decisions
         .GroupBy(decision => decision with { Evidence = "" }, decision => decision.Evidence)

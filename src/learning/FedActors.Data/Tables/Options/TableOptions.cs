@@ -38,6 +38,18 @@ internal sealed record TableOptions
     /// <summary>Columns that no weak guess skips. That allows none of their values to leave a site.</summary>
     public IReadOnlyList<string> Recurring { get; init; } = [];
 
+    /// <summary>Columns in which numbers such as -999 are measurements, and not codes for a missing value.</summary>
+    public IReadOnlyList<string> ConfirmedValues { get; init; } = [];
+
+    /// <summary>Columns whose unit is right, although their values are far from those of other sites or of training.</summary>
+    public IReadOnlyList<string> ConfirmedUnits { get; init; } = [];
+
+    /// <summary>Whether the label is coded as at the other sites, even if the model predicts its opposite here.</summary>
+    public bool ConfirmedLabel { get; init; }
+
+    /// <summary>Whether equal rows are different cases, even if the table looks appended to itself.</summary>
+    public bool ConfirmedCopies { get; init; }
+
     /// <summary>For each long list, the values that <c>init</c> has also found in another site's file.</summary>
     public IReadOnlyDictionary<string, IReadOnlyList<string>> SharedValues { get; init; } = NoValues;
 
@@ -134,6 +146,14 @@ internal sealed record TableOptions
     /// <summary>Returns a column's <see cref="SharedValues"/>, or null if <c>init</c> has found no long list in it.</summary>
     public IReadOnlyList<string>? FindShared(string column) =>
         SharedValues.FirstOrDefault(list => Wording.Key(list.Key) == Wording.Key(column)).Value;
+
+    /// <summary>Returns the answers that matter when sites are compared, without a site's name; null for none.</summary>
+    public Confirmation[]? ListConfirmations()
+    {
+        Confirmation[] ofLabel = ConfirmedLabel ? [new(Site: null, Column: null)] : [];
+        Confirmation[] all = [.. ofLabel, .. ConfirmedUnits.Select(column => new Confirmation(Site: null, column))];
+        return all is [] ? null : all;
+    }
 
     public ListGuard? FindCopied(string column) =>
         Copies.LastOrDefault(copy => Wording.Key(copy.Column) == Wording.Key(column)).Guard;

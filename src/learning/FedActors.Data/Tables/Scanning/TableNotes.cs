@@ -52,8 +52,13 @@ internal static class TableNotes
         .. ReaderDecision.Combine(scan.Columns.Zip(profiles)
             .SelectMany(each => each.First is { } column ? new ColumnDecisions(column, each.Second, options).Run() : [])),
         .. scan.FooterDecisions,
-        .. new[] { OddNumbers.Find(scan.Columns.OfType<ColumnScan>()) }.OfType<ReaderDecision>(),
+        .. new[] { OddNumbers.Find(ListUnasked(scan, profiles, options)) }.OfType<ReaderDecision>(),
     ];
+
+    private static IEnumerable<ColumnScan> ListUnasked(TableScan scan, IEnumerable<ColumnProfile> profiles, TableOptions options) =>
+        from each in scan.Columns.Zip(profiles)
+        where each.First is not null && !each.Second.HasOpenMeaning && !DataRequest.Names(options.ConfirmedValues, each.First.Name)
+        select each.First;
 
     private static string NameOf(char delimiter) => delimiter switch
     {
