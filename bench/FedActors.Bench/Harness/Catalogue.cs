@@ -100,6 +100,8 @@ internal static class Catalogue
         {
             StartsOtherClone = true,
         },
+        new("questions", "published tables that a question stops, and planted faults that none stops",
+            PublishedFilesBench.RunQuestions),
         new("people-codes", "38 formats of people's codes with uneven counts: those that leave a site",
             PublishedFilesBench.RunPeopleCodes) { StartsOtherClone = true },
         new("auto-time", "the time of model.kind = auto over that of one run of trees", AutoQualityBench.MeasureTimes),

@@ -16,6 +16,18 @@ internal static class PublishedFilesBench
     public static void RunPeopleCodes(BenchReport report) =>
         Report(report, ScriptFigure.Measure("PublishedFiles", "people_codes.py", ListBuilds()), hasMarks: true);
 
+    public static void RunQuestions(BenchReport report)
+    {
+        if (DatasetLocation.Find("published") is not { } data || !Directory.Exists(Path.Combine(data, "aside")))
+        {
+            report.Skip("questions", "it needs the tables of open.json and aside.json in published under FEDACTORS_DATA");
+            return;
+        }
+
+        string[] options = report.IsQuick ? ["--quick"] : [];
+        Report(report, ScriptFigure.Measure("PublishedFiles", "questions.py", [data, Programs.Cli, .. options]), !report.IsQuick);
+    }
+
     private static void Run(BenchReport report, string half)
     {
         if (DatasetLocation.Find("published") is not { } data || !Directory.Exists(Path.Combine(data, half)))
