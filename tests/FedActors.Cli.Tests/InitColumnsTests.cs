@@ -151,7 +151,7 @@ public sealed class InitColumnsTests : IDisposable
         CliOutcome asked = Try(FormatInit(Trees));
 
         Assert.Equal(3, asked.Code);
-        Assert.Single(Regex.Matches(asked.Errors, "column \"age\": repeated values lie far from all others: -999"));
+        Assert.Single(Regex.Matches(asked.Errors, "column \"age\": some values lie far from all others: -999"));
         Assert.Contains("data.csv.missing+=\"-999\"", asked.Errors);
         Assert.DoesNotContain("-999", Init($"{Trees} --set data.csv.missing+=\"-999\""));
     }

@@ -64,7 +64,8 @@ public sealed class RunEndTests : IDisposable
             ages.Select(age => $"{age},{random.Next(1, 900)},{(random.Next(110) < age ? "yes" : "no")}").Prepend("age,dose,ill"));
     }
 
-    private void Init(string options) => Require($"init --to trial anna=anna.csv ben=ben.csv --port {FreePorts.Take()} {options}");
+    private void Init(string options) =>
+        Require($"init --to trial anna=anna.csv ben=ben.csv --port {FreePorts.Take()} {options}");
 
     private void Serve(string command, string kit)
     {

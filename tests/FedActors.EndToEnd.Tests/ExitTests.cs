@@ -44,7 +44,8 @@ public sealed partial class ExitTests
         [typeof(SiteScore)] = "By Value",
         [typeof(CentreReport)] = "Accuracy Loss Metrics PersonalAccuracy PersonalLoss Round Rows Scores",
         [typeof(SiteTable)] =
-            "AuthorsFit Capabilities CellMin ChecksEvents ChecksOutcomes Classes Columns Consent FixedTerms ForecastsFromOrigin "
+            "AuthorsFit Capabilities CellMin ChecksEvents ChecksOutcomes Classes Columns Confirmations Consent FixedTerms "
+            + "ForecastsFromOrigin "
             + "GivesSums GroupName GroupSize GrowsTrial HasDependentRows HasPeaks HasRareClass HoldOut IdleConsent IsGrey IsSmall "
             + "Label Lacks Magnitude Memory MissingWords Offer Parts Picture Privacy RowsMagnitude RowsPerPerson SeriesColumn "
             + "SitesMin StaggersTrees StatesClasses Stride WithholdsClasses WithholdsNewWords",
@@ -62,7 +63,9 @@ public sealed partial class ExitTests
         [typeof(SiteColumn).GetProperty("Choice")!.PropertyType] = "IsShortScale Kinds",
         [typeof(SiteColumn).GetProperty("Slot")!.PropertyType] = "Index Length Name Vector",
         [typeof(JudgedModel)] =
-            "CellMin Classes GroupSize HasEnoughRows HasFourthPowers HasGroups HasMetrics IsReversed Magnitudes Outputs",
+            "CellMin Classes Confirmations GroupSize HasCopies HasEnoughRows HasFourthPowers HasGroups HasMetrics IsReversed "
+            + "Magnitudes Outputs",
+        [typeof(FedActors.Core.Confirmation)] = "Column Site",
         [typeof(FedActors.Configuration.Tabular.ColumnMagnitude)] = "Column IsLabel Magnitude",
         [typeof(MachineReport)] = "Machine Runs Software",
         [typeof(MachineFacts)] = "Cores Device MemoryBytes",

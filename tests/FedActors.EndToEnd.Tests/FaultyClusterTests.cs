@@ -57,7 +57,7 @@ public sealed class FaultyClusterTests
     }
 
     [Fact]
-    public void A_reversed_label_and_other_units_reach_the_summary_and_sizes_obey_the_policy()
+    public void A_reversed_label_is_asked_about_but_not_a_confirmed_unit_and_sizes_obey_the_policy()
     {
         using var cluster = new Cluster(
             Masked + "model.kind = softmax, data { source = declared, label = outcome, test-share = 0.3 }");
@@ -71,13 +71,16 @@ public sealed class FaultyClusterTests
             string policy = site == 3
                 ? "runs = [hospitals], metrics = [examples, columns, column-sums, test-scores]" : "cell-min = 5";
             string file = string.Format(CultureInfo.InvariantCulture, files, site);
-            cluster.Node(site, [.. PatientTables.Data(file), $"node.policy={{{policy}}}"]);
+            string[] answers = site == 2 ? ["data.csv.confirmed-units=[pressure]"] : [];
+            cluster.Node(site, [.. PatientTables.Data(file), .. answers, $"node.policy={{{policy}}}"]);
         }
 
         seed.Until("run-ended");
 
-        Assert.Equal("node-1", Assert.Single(ReadFindings(kit, "reversed-label")).GetProperty("site").GetString());
-        Assert.Equal("node-2", Assert.Single(ReadFindings(kit, "other-units")).GetProperty("sites")[0].GetString());
+        (int code, _, string errors) = OperatorCommand.In(kit, "results", "--run", "hospitals", "--wait", "--kit", kit);
+        Assert.Equal(3, code);
+        Assert.Contains("the label may be reversed at node-1:", errors, StringComparison.Ordinal);
+        Assert.DoesNotContain("pressure", errors, StringComparison.Ordinal);
         Assert.Equal([true, true, true, false], Enumerable.Range(0, 4).Select(site =>
             SiteLog.Read(Path.Combine(cluster.KitOf($"node-{site}"), "state"))
                 .Any(entry => $"{entry.Values}".Contains("update-size"))));

@@ -97,7 +97,10 @@ public sealed class GrowthClusterTests
     {
         string model = Path.ChangeExtension(cluster.RunFile, $"{choice[^1]}.safetensors"), answers = $"{model}.csv";
         OperatorCommand.Run(["model", "export", .. choice, "--to", model, "--kit", cluster.Operator()]);
-        OperatorCommand.Run("predict", "--model", model, "--data", WriteTable(cluster, 4, [2]), "--to", answers);
+
+        // These parts are all warped, so their bend is far from the mean of training.
+        OperatorCommand.Run("predict", "--model", model, "--data", WriteTable(cluster, 4, [2]), "--to", answers,
+            "--set", "data.csv.confirmed-units=[bend]");
         string[][] rows = [.. File.ReadLines(answers).Select(line => line.Split(','))];
         return rows[1..].Average(row => row[Array.IndexOf(rows[0], "prediction")] == "warp" ? 1.0 : 0);
     }

@@ -119,8 +119,11 @@ public sealed class SiteModelTests
     {
         Stay[] rows = Draw(1, 300);
         rows[0] = rows[0] with { Days = 1e6 };
+        Site own = Site.From("own", rows).With("data.csv.confirmed-units", (string[])["Days"]);
 
-        Assert.InRange(Measure(Train(Stays, rows).GetSiteModel("own", Token).Model, Draw(2, 1000)), 0.9, 1.1);
+        RunResult result = Run(Stays, own, Site.From("other", Draw(77, 900)));
+
+        Assert.InRange(Measure(result.GetSiteModel("own", Token).Model, Draw(2, 1000)), 0.9, 1.1);
     }
 
     [Fact]

@@ -2,7 +2,7 @@
 
 import re
 from collections.abc import Iterable
-from typing import NamedTuple
+from typing import Any, NamedTuple
 
 from manifest import FEATURES, IDENTIFIERS, Source
 
@@ -21,6 +21,22 @@ KINDS = {
     "measured": r"better than (repeating|a constant)|misses the class|never predicts it|scores are unreliable"
                 r"|levels that no site may disclose|occur twice in a series|are duplicates|too short to test",
 }
+
+
+# The settings that say that nothing is wrong, as the questions print them.
+CONFIRMATION = re.compile(r"""data\.csv\.(confirmed-(?:values|units))\+="?(.+?)"?(?:'|$| to the site)"""
+                          r"|data\.csv\.(confirmed-(?:label|copies))=true", re.MULTILINE)
+
+
+def confirm(question: str, settings: dict[str, Any]) -> dict[str, Any]:
+    """Returns the settings with the answers that the data are right."""
+    answers = dict(settings)
+    for of_column, column, of_table in CONFIRMATION.findall(question):
+        path = f"data.csv.{of_column or of_table}"
+        answers[path] = [*answers.get(path, []), column] if of_column else True
+    for word in re.findall(r'data\.csv\.missing\+="(none)"', question, re.IGNORECASE):
+        answers["data.csv.missing"] = [*answers.get("data.csv.missing", []), word]
+    return answers
 
 
 class JudgedWarning(NamedTuple):

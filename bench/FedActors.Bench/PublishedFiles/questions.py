@@ -14,16 +14,14 @@ from pathlib import Path
 from random import Random
 
 import manifest
+import messages
 import trial
-from attempts import Refusal, Session, Settings
+from attempts import Refusal, Session
 from figures import Figure, create_figure
 from site_files import SITES, Division, PublishedFile, Row
 
 Rows = dict[str, list[Row]]
 
-# The settings that say that nothing is wrong, as the messages print them.
-ANSWER = re.compile(r"""data\.csv\.(confirmed-(?:values|units))\+="?(.+?)"?(?:'|$| to the site)"""
-                    r"|data\.csv\.(confirmed-(?:label|copies))=true", re.MULTILINE)
 QUESTION = re.compile(r"data\.csv\.confirmed-|may mean 0")
 FACTORS = (88, 0.001, 10, 1000, 1 / 18)
 
@@ -61,14 +59,6 @@ class Table:
                 raise
             return str(refusal)
         return None
-
-    def confirm(self, question: str) -> None:
-        answers: Settings = self.settings
-        for of_column, column, of_table in ANSWER.findall(question):
-            path = f"data.csv.{of_column or of_table}"
-            answers[path] = [*answers.get(path, []), column] if of_column else True
-        for word in re.findall(r'data\.csv\.missing\+="(none)"', question, re.IGNORECASE):
-            answers["data.csv.missing"] = [*answers.get("data.csv.missing", []), word]
 
     def list_faults(self, number: int) -> Iterator[tuple[str, Rows]]:
         """The table's number chooses the form of each fault."""
@@ -116,7 +106,7 @@ def try_table(table: Table, number: int, plants: bool) -> Outcome:
             outcome.has_model = question is None
             if question:
                 outcome.questions.append(question)
-                table.confirm(question)
+                table.settings = messages.confirm(question, table.settings)
         for at, (fault, rows) in enumerate(table.list_faults(number) if plants and outcome.has_model else []):
             outcome.faults[fault] = table.ask(f"fault-{at}", rows, predicts=False) is not None
     except Refusal as refusal:

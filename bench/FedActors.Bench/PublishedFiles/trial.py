@@ -71,7 +71,8 @@ def state_columns(source: Source, columns: list[str]) -> Settings:
 def answer(source: Source, refusal: str) -> Settings:
     """Answers only about the columns and settings that the refusal names."""
     asked = messages.find_named(refusal, source.list_columns(*source.columns) + list_planted(source))
-    return state_columns(source, asked) | {path: value for path, value in source.settings.items() if path in refusal}
+    known = {path: value for path, value in source.settings.items() if path in refusal}
+    return state_columns(source, asked) | messages.confirm(refusal, known)
 
 
 def find_misread(session: Session, attempt: Attempt) -> list[str]:

@@ -36,13 +36,20 @@ internal sealed record PrivateRoster(
     /// </summary>
     public bool HasCalledRoll { get; init; }
 
+    /// <summary>The answers of all sites, including newcomers; null for none.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<Confirmation>? Confirmations { get; init; }
+
     /// <summary>Returns null for a study with fixed sites.</summary>
     public static PrivateRoster? Start(Study study) =>
         StudyAttendance.Start(study) is { } attendance ? new(attendance, study.Privacy!, [.. study.Sites], [], []) : null;
 
     /// <summary>Returns the study with its newcomers.</summary>
-    public Study Extend(Study first) =>
-        first with { Sites = ListSites(), Privacy = Privacy with { Colluders = Attendance.Sites.Count - 1 } };
+    public Study Extend(Study first) => first with
+    {
+        Sites = ListSites(), Privacy = Privacy with { Colluders = Attendance.Sites.Count - 1 },
+        Confirmations = Confirmations ?? first.Confirmations,
+    };
 
     public PrivateRoster Regroup(IReadOnlyList<Attendee> cohort, Study first)
     {
@@ -50,7 +57,7 @@ internal sealed record PrivateRoster(
             .Aggregate(Extend(first), (study, site) => first.Widen?.Invoke(study, site) ?? study);
         return this with
         {
-            Attendance = Attendance.Regroup(cohort), Privacy = widened.Privacy!,
+            Attendance = Attendance.Regroup(cohort), Privacy = widened.Privacy!, Confirmations = widened.Confirmations,
             Asked = [.. ListAsked().Except(cohort.Select(each => each.Site))],
         };
     }

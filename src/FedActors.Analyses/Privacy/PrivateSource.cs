@@ -118,8 +118,9 @@ internal sealed class PrivateSource(PrivateStudy run, Study study) : IStudySourc
 
     private byte[] WriteResult(PrivateState state, AnalysisResult[] unnamed)
     {
+        Study answered = study with { Confirmations = state.Roster?.Confirmations ?? study.Confirmations };
         AnalysisResult[] results = Each(i => StudyEvidence.Assess(
-            run.NoteScales(NoteTrust(unnamed[i]), state.Scales), study, state.Roster?.Attendance) with
+            run.NoteScales(NoteTrust(unnamed[i]), state.Scales), answered, state.Roster?.Attendance) with
         {
             Name = run.Plan.Analyses[i].Name, Kind = run.Plan.Analyses[i].Kind,
         });

@@ -13,9 +13,14 @@ internal static class StudyEvidence
         Finding[] findings = Finding.FindAll(AddAttendance(Gather(result, study), attendance));
 
         // A stored study can have questions on its tables, which did not stop the release that began it.
-        return Finding.Ask(findings.Except(study.Findings ?? [])) is { } question
-            ? throw new AnalysisException(question)
-            : AddFindings(result, findings);
+        if (Finding.Ask(findings.Except(study.Findings ?? [])) is not { } question)
+        {
+            return AddFindings(result, findings);
+        }
+
+        const string Stored = " With the same random seed, the sites repeat their stored answers, which describe the present "
+            + "rows. After a correction, state another random seed, which spends budget again.";
+        throw new AnalysisException(study.Privacy is null ? question : question + Stored);
     }
 
     public static AnalysisResult AddFindings(AnalysisResult result, Finding[] findings)

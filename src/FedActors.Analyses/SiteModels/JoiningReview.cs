@@ -86,7 +86,8 @@ internal sealed class JoiningReview(ModelRows rows, RowSplit split, OwnFit own, 
             }
         }
 
-        string why = $"It gives the global model a weight of {100 * blend.GlobalWeight:0} %, after shifting it to this site's level.";
+        string why =
+            $"It gives the global model a weight of {100 * blend.GlobalWeight:0} %, after shifting it to this site's level.";
         bool trails = tested is not null && (tested.LeadsBlend(tested.Global) || tested.LeadsBlend(tested.Own));
         return (SiteModelKind.Combined,
             trails ? $"{why} Another model scores better on the test rows, but they do not show a clear lead." : why);

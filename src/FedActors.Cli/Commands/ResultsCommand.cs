@@ -115,6 +115,11 @@ internal static class ResultsCommand
             .. SuggestUse(study.Result, written),
         ];
         JsonAnswer.Print(parsed, Json, lines.Select(Screen.Printable));
+        if (successor?.Predecessor is null)
+        {
+            summary?.RequireAnswers(study.Facts.Run);
+        }
+
         PartialResultException.ThrowIfPartial(study.Facts.Run, study.Facts.Partial);
     }
 

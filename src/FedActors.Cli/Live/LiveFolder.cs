@@ -79,6 +79,7 @@ internal sealed class LiveFolder : Session
         }
 
         (StoredStudy? study, ScoredNetwork? network) = ClusterResults.Fetch(cluster, status.RunId, waits: true, stop);
+        network?.Summary?.RequireAnswers(status.RunId);
         var run = new ClusterRun(cluster, status.RunId);
         return (study, network, network is null ? null : SavedResults.SaveNetwork(run, study, output, ReportDirectory, stop));
     }

@@ -58,7 +58,8 @@ internal sealed class LabelTrends
             return null;
         }
 
-        ValueColumn[] read = new ValueReader(table, [.. features.Prepend(label).Select(WithoutLevels)]) { SkipsInvalid = true }.Run();
+        ValueColumn[] read =
+            new ValueReader(table, [.. features.Prepend(label).Select(WithoutLevels)]) { SkipsInvalid = true }.Run();
         return read[0].Words is { Count: 2 } ? new LabelTrends(rows, read[0], read.Skip(1)) : null;
     }
 

@@ -16,7 +16,8 @@ internal partial record Finding
 
         public override string Explain() =>
             $"many rows of {string.Join(", ", Tables)} are duplicates, as if a table had been appended twice, so scores and "
-            + "intervals would be too optimistic. Remove the copies, or set data.csv.group to the column that identifies a person.";
+            + "intervals would be too optimistic. Remove the copies, or set data.csv.group to the column that identifies a "
+            + "person.";
 
         public override string WriteAnswer() => "data.csv.confirmed-copies=true";
 

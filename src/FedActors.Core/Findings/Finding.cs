@@ -33,8 +33,13 @@ internal abstract partial record Finding
         [.. findings.Where(finding => !finding.IsAnswered(given ?? []))];
 
     /// <summary>Returns the text of the questions among the findings, or null if there are none.</summary>
-    public static string? Ask(IEnumerable<Finding> findings) =>
-        findings.OfType<Question>().ToArray() is [_, ..] open ? string.Join(" Also, ", open.Select(each => each.Describe())) : null;
+    public static string? Ask(IEnumerable<Finding> findings)
+    {
+        const int ShownMax = 5;
+        Question[] open = [.. findings.OfType<Question>()];
+        string more = open.Length > ShownMax ? $" There are {open.Length - ShownMax} more such questions." : "";
+        return open is [] ? null : string.Join(" Also, ", open.Take(ShownMax).Select(each => each.Describe())) + more;
+    }
 
     /// <summary>Returns the warning, which starts in lower case and ends with a full stop.</summary>
     public abstract string Describe();

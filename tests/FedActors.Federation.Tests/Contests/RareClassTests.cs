@@ -46,7 +46,7 @@ public sealed class RareClassTests
     {
         ContestTrial.Trained Train(int value)
         {
-            string WriteRow(int row) => row == 0 ? $"{value},{rare}" : $"{row % 17},{usual[row % usual.Length]}";
+            string WriteRow(int row) => row == 0 ? $"{value},{rare}" : $"{row % 47},{usual[row % usual.Length]}";
             string settings = $"model.trees.levels.y = [{string.Join(", ", usual)}, {rare}]";
             var tables = MadeUpTables.AtSites(_ => ContestTrial.Table("x,y", Enumerable.Range(0, 60).Select(WriteRow)));
             string brief = kind == "trees" ? "\nmodel.trees.count = 2" : "";
@@ -77,8 +77,8 @@ public sealed class RareClassTests
 
     private static ContestTrial CreateTrial(string kind, string rare, params string[] usual)
     {
-        string WriteTable(int site) => ContestTrial.Table(
-            "x,y", Enumerable.Range(0, 60).Select(row => $"{((7 * row) + site) % 47},{(row < 3 ? rare : usual[row % usual.Length])}"));
+        string WriteTable(int site) => ContestTrial.Table("x,y", Enumerable.Range(0, 60)
+            .Select(row => $"{((7 * row) + site) % 47},{(row < 3 ? rare : usual[row % usual.Length])}"));
         string brief = kind == "trees" ? "model.trees.count = 2" : "model.candidates = [linear]";
         return new ContestTrial(brief, MadeUpTables.AtSites(WriteTable)) { Kind = kind };
     }

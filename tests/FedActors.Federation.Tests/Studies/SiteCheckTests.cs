@@ -60,8 +60,8 @@ public sealed class SiteCheckTests
 
     [Fact]
     public void At_most_one_of_100_sound_studies_is_stopped() => Assert.InRange(
-        Enumerable.Range(0, 100)
-            .Count(seed => Record.Exception(() => Prepare(Logistic, Draw(seed, effect: seed % 3 / 4.0), OwnScores).Run()) is not null),
+        Enumerable.Range(0, 100).Count(seed =>
+            Record.Exception(() => Prepare(Logistic, Draw(seed, effect: seed % 3 / 4.0), OwnScores).Run()) is not null),
         0, 1);
 
     [Theory]

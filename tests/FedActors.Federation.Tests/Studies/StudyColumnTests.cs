@@ -30,7 +30,8 @@ public sealed class StudyColumnTests
     [InlineData("0", "0", false)]
     public void A_site_with_far_smaller_values_may_use_another_unit(string first, string second, bool isAsked)
     {
-        Exception? error = Record.Exception(() => new StudyTrial(Glm("y ~ x"), ["y,x\n1,170\n2,181", $"y,x\n1,{first}\n3,{second}"]));
+        Exception? error =
+            Record.Exception(() => new StudyTrial(Glm("y ~ x"), ["y,x\n1,170\n2,181", $"y,x\n1,{first}\n3,{second}"]));
 
         Assert.Equal(isAsked, error is not null);
         Assert.True(error is null or AgreementException { Questions: [FedActors.Core.Findings.Finding.OtherUnits] });

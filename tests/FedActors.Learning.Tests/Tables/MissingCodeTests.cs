@@ -32,6 +32,11 @@ public sealed class MissingCodeTests : IDisposable
         }
     }
 
+    [Fact]
+    public void A_rare_code_is_found_beyond_the_sample_of_a_large_table() => Assert.Equal(
+        ["-999"],
+        Read([.. Enumerable.Range(0, 200_000).Select(row => row % 50_000 == 77 ? "-999" : $"{row % 11}")], new()).StrayWords);
+
     [Theory]
     [InlineData(18, 99)]
     [InlineData(-9, 35)]
@@ -43,7 +48,8 @@ public sealed class MissingCodeTests : IDisposable
     public void A_scale_that_ends_at_such_a_number_is_not_asked_about(int least, int greatest)
     {
         var random = new Random(1);
-        string[] cells = Draw(row => $"{(row < 10 ? Math.Clamp(9999 * (row - 5), least, greatest) : random.Next(least, greatest + 1))}");
+        string[] cells =
+            Draw(row => $"{(row < 10 ? Math.Clamp(9999 * (row - 5), least, greatest) : random.Next(least, greatest + 1))}");
 
         Assert.Null(Read(cells, new()).Doubt);
     }
@@ -75,5 +81,6 @@ public sealed class MissingCodeTests : IDisposable
     private static string[] Draw(Func<int, string> cell) => [.. Enumerable.Range(0, 400).Select(cell)];
 
     private ColumnProfile Read(string[] cells, TableOptions options) => Table.Open(
-        _directory.Write("one.csv", string.Join('\n', cells.Select(cell => $"{cell},a").Prepend("x,y"))), options).Profile.Find("x")!;
+        _directory.Write("one.csv", string.Join('\n', cells.Select(cell => $"{cell},a").Prepend("x,y"))), options)
+        .Profile.Find("x")!;
 }

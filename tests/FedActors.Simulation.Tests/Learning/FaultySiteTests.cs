@@ -102,7 +102,8 @@ public sealed class FaultySiteTests : IDisposable
 
         string question = Assert.Throws<FedActors.Core.MalformedInputException>(() => Play(settings)).Message;
 
-        Assert.Matches("the label \"y\" has far larger values at s1 .* column \"height\" has far smaller values at s2 ", question);
+        Assert.Matches(
+            "the label \"y\" has far larger values at s1 .* column \"height\" has far smaller values at s2 ", question);
         Assert.Empty(FindAccusations(Play([.. settings, "data.csv.confirmed-units=[y, height]"])));
     }
 

@@ -22,7 +22,7 @@ public sealed class LateWordsTests
         File.WriteAllText(directory["late.conf"], $$"""
             run { rounds = 12, cohort = all, members-min = 3, uploads-min = 3 }
             model.kind = softmax, training.automatic = true, partition.kind = natural
-            data { source = csv, csv { file = rows.csv, label = defect, key = plant } }
+            data { source = csv, csv { file = rows.csv, label = defect, key = plant, confirmed-copies = true } }
             fleet.sites = [{ name = a }, { name = b }, { name = c }, { name = d, joins = 500ms }]
             {{settings}}
             """);

@@ -31,6 +31,9 @@ public sealed class SettingScopeTests : IDisposable
         // This one needs a site that never comes. The common check absent-site shows it.
         "run.members-expected",
 
+        // These need a table that raises a question. SiteCheckTests, MissingCodeTests and LateWordsTests show them.
+        "data.csv.confirmed-", "data.sql.confirmed-",
+
         // A node keeps these for the code that a run brings.
         "trainer.",
 

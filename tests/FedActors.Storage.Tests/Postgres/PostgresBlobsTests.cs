@@ -80,7 +80,8 @@ public sealed class PostgresBlobsTests : BlobStoreContract, IDisposable
         Blobs.Put(Sha256Digest.Of(bytes), stream => stream.Write(bytes));
 
         using NpgsqlConnection connection = _ground.Schema.Connect();
-        using var kept = new NpgsqlCommand("select bool_and(digest = sha256('under way')) from blobs where length < 0", connection);
+        using var kept =
+            new NpgsqlCommand("select bool_and(digest = sha256('under way')) from blobs where length < 0", connection);
         Assert.Equal(true, kept.ExecuteScalar());
     }
 

@@ -57,7 +57,7 @@ internal sealed class SuccessorGate(TrainedRun successor, TrainedRun predecessor
             + $"at least {ComparisonRule.PeopleMin} people."),
     };
 
-    /// <summary>Only what the predecessor did not have counts, because its owner has accepted the rest.</summary>
+    /// <summary>An open question always counts. Otherwise only what is new does, because the rest was accepted.</summary>
     private string? FindDamage()
     {
         if (ListNew<Finding.ReversedLabel>(finding => [finding.Site]) is [_, ..] reversed)
@@ -68,6 +68,11 @@ internal sealed class SuccessorGate(TrainedRun successor, TrainedRun predecessor
         if (ListNew<Finding.CopiedRows>(finding => finding.Tables) is [_, ..] copied)
         {
             return $"the table of {string.Join(", ", copied)} looks appended to itself";
+        }
+
+        if (successor.Summary?.Question is { } question)
+        {
+            return question.TrimEnd('.');
         }
 
         string[] shrunk =

@@ -41,7 +41,8 @@ internal sealed record SiteChecks(Dictionary<string, ColumnMagnitude[]> Magnitud
             from each in reports
             from answer in (each.Report.Confirmations ?? []).OfType<Confirmation>()
             select answer with { Site = each.Site };
-        return this with
+        Finding[] copies = Finding.CopiedRows.Find([.. reports.Where(each => each.Report.HasCopies).Select(each => each.Site)]);
+        return (copies is [] ? this : AddFindings(copies)) with
         {
             Magnitudes = magnitudes,
             Confirmations = later.Any() ? [.. later.Union(Confirmations ?? [])] : Confirmations,

@@ -32,6 +32,10 @@ internal sealed record JudgedModel(int Classes, int Outputs)
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool IsReversed { get; init; }
 
+    /// <summary>Whether the table of a site that has joined later looks appended to itself.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool HasCopies { get; init; }
+
     /// <summary>What a site that has joined later confirms about its table; otherwise null.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<Confirmation>? Confirmations { get; init; }

@@ -12,8 +12,6 @@ internal static class UnitCheck
     // Magnitudes are rounded powers of two, so these differences mean factors above 16 and above 4.
     private const int FarApart = 5, ApartFromAgreeing = 3;
 
-    private const int FindingsMax = 5, SitesNamedMax = 5;
-
     /// <summary>Measures the magnitudes of examples that were read with a schema.</summary>
     public static ColumnMagnitude[] MeasureMagnitudes(Schema schema, ExampleSet rows)
     {
@@ -49,7 +47,7 @@ internal static class UnitCheck
             .GroupBy(each => each.Own.IsLabel ? null : Wording.Key(each.Own.Column))
             .OrderBy(column => column.Key, StringComparer.Ordinal)
             .Select(column => Compare([.. column.OrderBy(each => each.Own.Magnitude)]))
-            .OfType<Finding>().Take(FindingsMax)];
+            .OfType<Finding>()];
     }
 
     /// <summary>Whether two magnitudes of one site's column, at different times, suggest another unit.</summary>
@@ -70,7 +68,7 @@ internal static class UnitCheck
         bool restAgree = rest.Length > 1 && rest[^1].Own.Magnitude - rest[0].Own.Magnitude <= 1;
         bool isFar = sorted[^1].Own.Magnitude - sorted[0].Own.Magnitude >= FarApart;
         return GapBefore(split) >= ApartFromAgreeing && (restAgree || isFar)
-            ? new(rest[0].Own.Column, rest[0].Own.IsLabel, [.. odd.Take(SitesNamedMax).Select(each => each.Site)], isLarger)
+            ? new(rest[0].Own.Column, rest[0].Own.IsLabel, [.. odd.Select(each => each.Site)], isLarger)
             : null;
     }
 

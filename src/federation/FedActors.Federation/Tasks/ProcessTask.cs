@@ -84,6 +84,7 @@ internal static class ProcessTask
                 Evaluator = centres.Pooled(first.Dimension),
                 TestOwner = centres.FindTestOwner(),
                 ClassNames = examples?.ClassNames,
+                SiteNames = examples?.Schema is { Picture: null } ? examples.Names : null,
                 Card = DescribeModel(options, examples),
                 ChartPartition = examples is null ? null : examples.Picture,
                 DataLines =

@@ -184,8 +184,9 @@ internal sealed class RowEncoder
             return null;
         }
 
-        bool isKnown = profile.DoubtCause == DoubtCause.MissingCode && Ranges[encoder.Column.Name].Any()
-            && Ranges[encoder.Column.Name].All(range => range.Contains(profile.Quantiles[0]) && range.Contains(profile.Quantiles[^1]));
+        TrainedRange[] ranges = [.. Ranges[encoder.Column.Name]];
+        bool isKnown = profile.DoubtCause == DoubtCause.MissingCode && ranges is not []
+            && ranges.All(range => range.Contains(profile.Quantiles[0]) && range.Contains(profile.Quantiles[^1]));
         return isKnown ? null : $"column \"{profile.Name}\": {profile.Doubt}";
     }
 

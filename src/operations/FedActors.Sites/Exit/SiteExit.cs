@@ -170,7 +170,8 @@ internal sealed class SiteExit(
 
         SiteLogEntry EntryOf(SiteTable told) =>
             Release(part, "columns", told.Privacy is null
-            ? "names and types of columns, categories and classes" : "the site's terms and budget; nothing about its table") with
+            ? "names and types of columns, categories and classes"
+            : "the site's terms, answers and budget; nothing of its rows") with
             {
                 Values = JsonSerializer.SerializeToElement(told, AgreementJson.Default.SiteTable),
             };
@@ -245,7 +246,7 @@ internal sealed class SiteExit(
         JudgedModel described = report with
         {
             Magnitudes = table.ListMagnitudes(), GroupSize = table.GroupSize, HasGroups = table.HoldOut?.HasGroups,
-            Confirmations = table.Confirmations,
+            Confirmations = table.Confirmations, HasCopies = table.HoldOut is { HasCopies: true },
         };
         SiteLogEntry entry = Release(part, "columns", "names and orders of magnitude of the numeric columns") with
         {

@@ -93,6 +93,8 @@ internal static class DisclosureList
         new(new("Any run on a table", request => request.Description.Study is not null || Tables.Includes(request)), None,
             "whether the node has lost its record of runs and, in an exact run, whether it recognises its rows and roughly how "
             + "many it holds back"),
+        new(new("Any run on a table", request => request.Description.Study is not null || Tables.Includes(request)), None,
+            "the columns whose unit the site has confirmed, and whether it has confirmed its label"),
         new(SendingRuns.Contests, None, "whether the node has the memory for its table, and otherwise the share that fits"),
         new(SendingRuns.Contests.Where("`auto` with a time column", run => run.Data.TimeColumn is not null), None,
             "the name of the site's group column"),

@@ -72,7 +72,8 @@ internal sealed class PostgresBlobs(PostgresDatabase database, BlobCache cache) 
 
     public IReadOnlyList<Sha256Digest> List() => database.Do(
         "listing the blobs",
-        session => session.Rows(row => new Sha256Digest(row.GetFieldValue<byte[]>(0)), "select digest from blobs where length >= 0"));
+        session => session.Rows(
+            row => new Sha256Digest(row.GetFieldValue<byte[]>(0)), "select digest from blobs where length >= 0"));
 
     public bool IsWhole(Sha256Digest digest)
     {

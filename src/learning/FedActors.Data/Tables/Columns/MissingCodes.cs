@@ -24,7 +24,7 @@ internal static class MissingCodes
             return null;
         }
 
-        double[] codes = DataRequest.Names(options.ConfirmedValues, column.Name) ? [] : List(column, kind);
+        double[] codes = options.ConfirmsValues(column.Name) ? [] : List(column, kind);
         if (codes is not [])
         {
             return AskAboutCodes(column, kind, codes, others);
@@ -42,7 +42,8 @@ internal static class MissingCodes
     /// <summary>Returns the codes that occur repeatedly and lie far outside the column's other values.</summary>
     public static double[] List(ColumnScan column, ColumnKind kind)
     {
-        (FrozenSet<double> usual, RunningMoments all) = kind == ColumnKind.Date ? (Days, column.Dates) : (Numbers, column.Numbers);
+        (FrozenSet<double> usual, RunningMoments all) =
+            kind == ColumnKind.Date ? (Days, column.Dates) : (Numbers, column.Numbers);
         if (!usual.Contains(all.Least) && !usual.Contains(all.Greatest))
         {
             return [];
@@ -53,8 +54,13 @@ internal static class MissingCodes
         bool IsUsual(double value) => usual.Contains(value) && !(isSigned && value is >= -9 and < 0);
         double[] rest = [.. column.ExactSample.Where(value => !double.IsNaN(value) && !IsUsual(value))];
         (double low, double high) = rest is [] ? (0, 0) : (rest.Min(), rest.Max());
-        double[] far = [.. column.ExactSample.Where(value => IsUsual(value) && low < high && IsFar(value, low, high))];
-        return far.Length < TimesMin ? [] : [.. far.Distinct().Order()];
+        bool IsCode(double value) => IsUsual(value) && low < high && IsFar(value, low, high);
+        double[] far = [.. column.ExactSample.Where(IsCode)];
+
+        // The sample of a large table can lack a rare code, but the extremes are those of all rows.
+        bool isSampled = all.Count + column.Missing > column.ExactSample.Count;
+        double[] extremes = isSampled ? Array.FindAll([all.Least, all.Greatest], IsCode) : [];
+        return far.Length < TimesMin && extremes is [] ? [] : [.. far.Union(extremes).Order()];
     }
 
     private static bool IsFar(double code, double low, double high)
@@ -79,7 +85,7 @@ internal static class MissingCodes
             ? $"set data.csv.missing = [{Quote.List(cells)}]"
             : $"empty those cells, or use ifelse() in data.derive; data.csv.missing would also empty {Quote.List(sharing)}";
         return new(DoubtCause.MissingCode,
-            $"repeated values lie far from all others: {string.Join(", ", cells)}. If they stand for missing values, {remedy}. "
+            $"some values lie far from all others: {string.Join(", ", cells)}. If they stand for missing values, {remedy}. "
             + "If they are real, list the column in data.csv.confirmed-values.", sharing is [] ? cells : []);
     }
 

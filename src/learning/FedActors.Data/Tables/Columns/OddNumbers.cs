@@ -50,7 +50,8 @@ internal static class OddNumbers
 
     /// <summary>Formats a number for a message. A date is formatted as it appears in the file, such as 9999-12-31.</summary>
     public static string TextOf(double number, ColumnScan column) =>
-        column.Words?.Values.FirstOrDefault(word => word.Kind == WordKind.Date && (float)word.Value == (float)number)?.First.Text ?? number.ToString(NumberFormatInfo.InvariantInfo);
+        column.Words?.Values.FirstOrDefault(word => word.Kind == WordKind.Date && (float)word.Value == (float)number)?.First.Text
+        ?? number.ToString(NumberFormatInfo.InvariantInfo);
 
     private static IReadOnlyList<float> Of(List<float> sample)
     {

@@ -151,9 +151,12 @@ internal sealed record TableOptions
     public Confirmation[]? ListConfirmations()
     {
         Confirmation[] ofLabel = ConfirmedLabel ? [new(Site: null, Column: null)] : [];
-        Confirmation[] all = [.. ofLabel, .. ConfirmedUnits.Select(column => new Confirmation(Site: null, column))];
+        IEnumerable<string> offered = ConfirmedUnits.ExceptBy(Ignored.Concat(Owners()).Select(Wording.Key), Wording.Key);
+        Confirmation[] all = [.. ofLabel, .. offered.Select(column => new Confirmation(Site: null, column))];
         return all is [] ? null : all;
     }
+
+    public bool ConfirmsValues(string column) => ConfirmedValues.Any(name => Wording.Key(name) == Wording.Key(column));
 
     public ListGuard? FindCopied(string column) =>
         Copies.LastOrDefault(copy => Wording.Key(copy.Column) == Wording.Key(column)).Guard;

@@ -55,9 +55,10 @@ internal static class TableNotes
         .. new[] { OddNumbers.Find(ListUnasked(scan, profiles, options)) }.OfType<ReaderDecision>(),
     ];
 
-    private static IEnumerable<ColumnScan> ListUnasked(TableScan scan, IEnumerable<ColumnProfile> profiles, TableOptions options) =>
+    private static IEnumerable<ColumnScan> ListUnasked(
+        TableScan scan, IEnumerable<ColumnProfile> profiles, TableOptions options) =>
         from each in scan.Columns.Zip(profiles)
-        where each.First is not null && !each.Second.HasOpenMeaning && !DataRequest.Names(options.ConfirmedValues, each.First.Name)
+        where each.First is not null && !each.Second.HasOpenMeaning && !options.ConfirmsValues(each.First.Name)
         select each.First;
 
     private static string NameOf(char delimiter) => delimiter switch
