@@ -13,7 +13,9 @@ internal sealed record Folder(string Path, string Warnings)
         string path = Scratch.CreatePath(RunName);
         IEnumerable<string> files = sites.Select(site => $"{site.Name}={Scratch.Write(problem, site.Rows, site.Name)}");
         string[] person = problem.HasGroups ? ["--set", $"data.csv.group={nameof(Row.Pseudonym)}"] : [];
-        Command init = Command.Run(["init", "--to", path, .. files, .. kind.ListOptions(problem), .. person, .. options]);
+        string[] answer = problem.HasLongTail ? ["--set", $"data.csv.confirmed-units+={problem.Label}"] : [];
+        Command init =
+            Command.Run(["init", "--to", path, .. files, .. kind.ListOptions(problem), .. person, .. answer, .. options]);
         return new Folder(path, init.RequireSuccess(Reason.Refused).Errors);
     }
 }
