@@ -29,7 +29,8 @@ class InitCodeTests(InFolder):
         with socket.create_server(("127.0.0.1", 0)) as free:
             port = free.getsockname()[1]
         python = f"trainer.python={json.dumps(sys.executable)}"
-        settings = ("run.rounds=1", "model.settings.step=1", "trainer.sandbox.kind=none", python)
+        settings = ("run.rounds=1", "model.settings.step=1", "trainer.sandbox.kind=none", "data.csv.confirmed-copies=true",
+                    python)  # fmt: skip
         printed = command("init", "--to", "fed", "--port", port, "a=a.csv", "b=b.csv", "--label", "y", "--model", "train.py",
                           *(word for setting in settings for word in ("--set", setting)))  # fmt: skip
         Path("train.py").unlink()

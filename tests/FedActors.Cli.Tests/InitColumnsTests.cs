@@ -153,7 +153,7 @@ public sealed class InitColumnsTests : IDisposable
         Assert.Equal(3, asked.Code);
         Assert.Single(Regex.Matches(asked.Errors, "column \"age\": some values lie far from all others: -999"));
         Assert.Contains("data.csv.missing+=\"-999\"", asked.Errors);
-        Assert.DoesNotContain("-999", Init($"{Trees} --set data.csv.missing+=\"-999\""));
+        Assert.DoesNotContain("lie far from", Init($"{Trees} --set data.csv.missing+=\"-999\""));
     }
 
     [Theory]

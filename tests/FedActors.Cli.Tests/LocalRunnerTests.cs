@@ -40,7 +40,8 @@ public abstract class LocalRunnerContract : RunnerContract
             .Select(row => $"{row.Age},{(row.Age >= 50 != row.IsException ? "yes" : "no")}");
         File.WriteAllLines(PathTo("train.csv"), ["age,sick", .. rows]);
         File.WriteAllLines(PathTo("new.csv"), ["id,age", "young,22", "old,78"]);
-        RunJob job = WriteJob($"name = sick\ndata {{ source = csv, csv.file = train.csv, centres = 3 }}\n{task}");
+        RunJob job = WriteJob(
+            $"name = sick\ndata {{ source = csv, csv {{ file = train.csv, confirmed-copies = true }}, centres = 3 }}\n{task}");
         using RunHandle run = CreateRunner().Start(job, Cancellation);
         Assert.Equal(RunOutcome.Finished, run.Wait(cancellation: Cancellation).Outcome);
         run.SaveModel(PathTo("model.safetensors"), Cancellation);

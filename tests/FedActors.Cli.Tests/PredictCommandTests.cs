@@ -18,6 +18,7 @@ public sealed class PredictCommandTests : IDisposable
         File.WriteAllText(_directory["train.csv"], "crp,ward,ill\n" + string.Concat(Enumerable.Range(0, 60).Select(row => $"{(row % 2 * 6) + (row % 5 * 0.5)},{"ab"[row % 3 / 2]},{(row % 2 == 0 ? "no" : "yes")}\n")));
         File.WriteAllText(_directory["run.conf"], """
             name = ward, run { rounds = 3, cohort = 1 }, data { source = csv, centres = 1, csv { file = train.csv, label = ill } }
+            data.csv.confirmed-copies = true
             """);
         File.WriteAllText(_directory["schema.json"], Schema);
         File.WriteAllText(_directory["new.csv"], "id;Ward;CRP;ill\n=1+1;a;7,5;yes\n-5;B;0,5;no\nc;;7,5;yes\n");

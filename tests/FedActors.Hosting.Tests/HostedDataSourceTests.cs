@@ -12,7 +12,8 @@ public sealed class HostedDataSourceTests
         const string Query = "with recursive n(i) as (select 0 union all select i + 1 from n where i < 199) select i % 50 as age, i % 50 < 25 as ill from n";
         await using var federation = new Federation(
             $"{Run}data.source = declared\n",
-            $"{Run}data {{ source = sql, sql {{ driver = host, service = records, query = \"{Query}\", label = ill }} }}\n");
+            $"{Run}data {{ source = sql, sql {{ driver = host, service = records, query = \"{Query}\", label = ill, "
+            + "confirmed-copies = true } }\n");
         await federation.SeedAsync(_ => { });
 
         await federation.NodeWithAsync("anna", 0, services => services.AddKeyedSingleton("records", SqliteFactory.Instance.CreateDataSource("Data Source=:memory:")));

@@ -73,8 +73,8 @@ class Table:
         column, greatest = found
         random, factor = Random(self.source.name), FACTORS[number % len(FACTORS)]
         code = ("-999", "9" * (len(f"{greatest:.0f}") + 1), "-9", "-99.9")[number % 4]
-        scale: Callable[[str], str] = lambda cell: f"{float(cell) * factor:.6g}"
-        yield f"unit x{factor:.3g}", sound | {last: self.change(sound[last], column, scale)}
+        scaled = self.change(sound[last], column, lambda cell: f"{float(cell) * factor:.6g}")
+        yield f"unit x{factor:.3g}", sound | {last: scaled}
         for kind, word, share in (f"code {code}", code, 0.03), ("none", "none", 0.4):
             def spoil(cell: str, word: str = word, share: float = share) -> str:
                 return word if random.random() < share else cell
