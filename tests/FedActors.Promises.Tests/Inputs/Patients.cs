@@ -42,7 +42,6 @@ internal sealed class Patients
         return new Problem(table, target.Value, patients.ListColumns(), sites)
         {
             HasGroups = shape == Shape.SeveralVisits,
-            HasLongTail = shape == Shape.LongTail,
             HasSpecialties = hasSpecialties,
         };
     }

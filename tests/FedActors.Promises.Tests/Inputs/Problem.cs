@@ -15,9 +15,6 @@ internal sealed record Problem(string Name, Target Target, string[] Columns, Sit
     /// <summary>Whether each site has only two of five wards, so that no site can learn the risks of all rows alone.</summary>
     public bool HasSpecialties { get; init; }
 
-    /// <summary>Whether a few huge labels can make alike sites look as if they had different units.</summary>
-    public bool HasLongTail { get; init; }
-
     /// <summary>The columns that the user has told the run to leave out.</summary>
     public string[] Ignored { get; init; } = [];
 

@@ -13,7 +13,10 @@ internal sealed record Folder(string Path, string Warnings)
         string path = Scratch.CreatePath(RunName);
         IEnumerable<string> files = sites.Select(site => $"{site.Name}={Scratch.Write(problem, site.Rows, site.Name)}");
         string[] person = problem.HasGroups ? ["--set", $"data.csv.group={nameof(Row.Pseudonym)}"] : [];
-        string[] answer = problem.HasLongTail ? ["--set", $"data.csv.confirmed-units+={problem.Label}"] : [];
+
+        // The amounts of different specialties can lie as far apart as different units.
+        bool areUnlike = problem is { HasSpecialties: true, Target: Target.Number };
+        string[] answer = areUnlike ? ["--set", $"data.csv.confirmed-units+={problem.Label}"] : [];
         Command init =
             Command.Run(["init", "--to", path, .. files, .. kind.ListOptions(problem), .. person, .. answer, .. options]);
         return new Folder(path, init.RequireSuccess(Reason.Refused).Errors);
