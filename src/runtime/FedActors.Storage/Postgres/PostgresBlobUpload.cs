@@ -4,7 +4,8 @@ namespace FedActors.Storage.Postgres;
 /// Stores a large blob in short transactions, and makes it visible when it is complete. A synchronous replica confirms commits
 /// in order, so a renewal of the lease waits for everything written before it. The size of a batch bounds that wait.
 /// </summary>
-internal sealed class PostgresBlobUpload(PostgresDatabase database, Sha256Digest digest, FileStream file)
+/// <param name="turn">Held for each batch, because the batches of simultaneous uploads would add up.</param>
+internal sealed class PostgresBlobUpload(PostgresDatabase database, Lock turn, Sha256Digest digest, FileStream file)
 {
     private const int BatchChunksMax = 8;
 
@@ -29,6 +30,7 @@ internal sealed class PostgresBlobUpload(PostgresDatabase database, Sha256Digest
     {
         for (int first = 0, size = 1; first < _chunks;)
         {
+            using Lock.Scope held = turn.EnterScope();
             long began = TimeProvider.System.GetTimestamp();
             first = database.Together(_doing, session => StoreBatch(session, first, Math.Min(first + size, _chunks)));
             bool isQuick = TimeProvider.System.GetElapsedTime(began) < QuickBatch;

@@ -9,6 +9,8 @@ internal sealed class PostgresBlobs(PostgresDatabase database, BlobCache cache) 
 {
     public const int ChunkBytes = 1 << 20;
 
+    private readonly Lock _batchTurn = new();
+
     public void Put(Sha256Digest digest, Action<Stream> write)
     {
         // Check the store instead of the cache, because another seed node may have deleted the blob.
@@ -24,7 +26,7 @@ internal sealed class PostgresBlobs(PostgresDatabase database, BlobCache cache) 
             return;
         }
 
-        new PostgresBlobUpload(database, digest, file).Run();
+        new PostgresBlobUpload(database, _batchTurn, digest, file).Run();
     }
 
     /// <exception cref="MalformedInputException">The stored bytes are damaged.</exception>
