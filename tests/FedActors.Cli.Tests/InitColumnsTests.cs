@@ -168,6 +168,34 @@ public sealed class InitColumnsTests : IDisposable
         Init($"{model} --set data.csv.confirmed-label=true");
     }
 
+    [Theory]
+    [InlineData("", "auto")]
+    [InlineData("--masks --set data.ignored=[days] --set node.policy.cell-min=6", "auto")]
+    [InlineData("--set run.rounds=3", "softmax")]
+    [InlineData("--set strategy.name=fedprox", "softmax")]
+    [InlineData("--set aggregation.encryption=none", "softmax")]
+    public void The_default_model_is_auto_unless_a_setting_excludes_it(string options, string kind)
+    {
+        Init($"--label died {options}".TrimEnd());
+
+        Assert.Matches($"model.kind ?= ?{kind}", File.ReadAllText(_directory["study/run.conf"]));
+    }
+
+    [Theory]
+    [InlineData("", true)]
+    [InlineData(" --set data.time-column=null", false)]
+    [InlineData(" --set validation.folds=3", false)]
+    public void A_series_by_dates_is_tested_on_its_latest_rows(string options, bool isDrafted)
+    {
+        var day = new DateOnly(2020, 1, 1);
+        Array.ForEach(Sites, site => Write(site, change: cells => cells[2] = $"{(day = day.AddDays(1)):yyyy-MM-dd}"));
+
+        string printed = Init(Linear + options);
+
+        Assert.Equal(isDrafted, printed.Contains("The rows are a series by \"days\"", StringComparison.Ordinal));
+        Assert.Equal(isDrafted, Regex.IsMatch(File.ReadAllText(_directory["study/run.conf"]), "time-column ?= ?\"days\""));
+    }
+
     [Fact]
     public void A_marker_in_an_unused_column_stops_nothing()
     {

@@ -34,7 +34,7 @@ public sealed class ShiftClusterTests
     {
         using var cluster = new StandingCluster(sites: 4);
         Site seed = cluster.Seed();
-        Assert.Equal(0, cluster.Try("start", "--label", "died", "--set", "name=shifts").Code);
+        Assert.Equal(0, cluster.Try("start", "--label", "died", "--model", "softmax", "--set", "name=shifts").Code);
         Site[] day = [cluster.Node(0), cluster.Node(1)];
         AwaitDetail("2 of 4 have done so");
         Array.ForEach(day, Stop);

@@ -12,7 +12,8 @@ internal static class JobOptions
         + "resnet18, softmax or mlp. With either: your own network, as a .py script, a .dll (TorchSharp) or a .pt file "
         + "(TorchScript). Alone: a Flower app's folder or an NVFlare script. Your code is sent to the sites, except that init "
         + "for one machine sends only a script for tables or images, and lets the sites run other code in place. "
-        + "Default: softmax, linear with --regression, or cnn for images.");
+        + "Default: auto for tables, and cnn for images. With fewer than three sites, --epsilon, or a setting that auto "
+        + "excludes, such as run.rounds: softmax, or linear with --regression.");
 
     private static readonly Option<string?> Class = Options.Text("--class", "NAME",
         "With --model FILE.dll: the network's class, if the assembly has several. With an NVFlare script: what creates the "
@@ -72,6 +73,7 @@ internal static class JobOptions
         {
             File = file ?? parsed.GetValue(RunFile),
             Label = parsed.GetValue(Label),
+            PrefersAuto = true,
             IsRegression = parsed.GetValue(Regression),
             Horizon = parsed.GetValue(Horizon),
             Model = parsed.GetValue(Model),

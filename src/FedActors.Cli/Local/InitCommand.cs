@@ -62,7 +62,8 @@ internal static class InitCommand
             if (parsed.GetValue(host) is { } address)
             {
                 var deployment = new InitDeployment(federation, InitHost.Parse(address, parsed.GetValue(port)), named);
-                return Print(deployment.Create(job, parsed.GetValue(InitClasses.Distinct), lifetime));
+                return Print(deployment.Create(
+                    InitPlan.ChooseModel(job, named.Count), parsed.GetValue(InitClasses.Distinct), lifetime));
             }
 
             if (named is [])
@@ -70,6 +71,7 @@ internal static class InitCommand
                 throw new UsageException("fedactors init needs SITE[=FILE], or --host NAME. See fedactors init --help.");
             }
 
+            job = named[0].HasImages ? job : InitPlan.ChooseModel(job, named.Count);
             IReadOnlyList<string> chosen = JobSettings.Choose(job, named[0].HasImages);
             bool needsExample = parsed.GetValue(noRun) && chosen is [] && job.File is null
                 && named.Any(site => site.File is not null);
@@ -99,7 +101,7 @@ internal static class InitCommand
                 .Write(schema, stop.Token);
             var summary = new InitSummary(federation, plan, tables)
             {
-                IsBrief = parsed.IsBrief, SuggestsAuto = job is { Label: not null, Model: null, Horizon: null, Epsilon: null },
+                IsBrief = parsed.IsBrief, SuggestsAuto = DefaultModel.IsOpen(job),
             };
             return Print(summary.Describe(rows, schema));
         }));
@@ -176,7 +178,13 @@ internal static class InitCommand
             return (InitPrivacy.Check(plan, study), null, []);
         }
 
-        InitTable?[] bySite = plan.HasImages ? [] : [.. plan.Sites.Select(site => InitTables.Check(plan, site))];
+        InitTable?[] ReadTables() => plan.HasImages ? [] : [.. plan.Sites.Select(site => InitTables.Check(plan, site))];
+        InitTable?[] bySite = ReadTables();
+        if (plan.DraftTimeColumn(bySite))
+        {
+            bySite = ReadTables();
+        }
+
         InitTable[] tables = [.. bySite.OfType<InitTable>()];
         ForecastCheck.RequireOneSpacing([.. tables.Select(table => table.Spacing).OfType<SiteSpacing>()]);
         InitFindings.Report([.. tables.Select(table => table.Findings).OfType<InitFindings>()]);

@@ -64,6 +64,9 @@ internal sealed class InitPlan
     /// <summary>The column that <c>init</c>, and not the user, has made the person; otherwise null.</summary>
     public string? DraftedPerson { get; private set; }
 
+    /// <summary>The column that <c>init</c>, and not the user, has made the time; otherwise null.</summary>
+    public string? DraftedTime { get; private set; }
+
     /// <inheritdoc cref="SharedValues.Rosters"/>
     public IReadOnlyList<string> Rosters { get; private set; } = [];
 
@@ -101,6 +104,40 @@ internal sealed class InitPlan
     /// <summary>Whether a value of <c>--set</c> belongs in the sites' node.conf.</summary>
     public static bool IsOfNode(string setting, bool hasImages) => NodePrefixes.Concat(hasImages ? ["data.pictures."] : [])
         .Any(prefix => setting.StartsWith(prefix, StringComparison.Ordinal));
+
+    /// <inheritdoc cref="DefaultModel.Choose" path="/summary"/>
+    public static RunJob ChooseModel(RunJob job, int sites) => DefaultModel.Choose(job, TabularSettings.Reader,
+        [.. job.CollectOverrides().Settings.Where(each => !IsOfNode(each, hasImages: false))], sites);
+
+    /// <summary>
+    /// Lets a model be tested on the latest rows if all tables are a series by the same column of dates, and the user has not
+    /// stated a time column or none. Returns whether it has done so.
+    /// </summary>
+    public bool DraftTimeColumn(InitTable?[] tables)
+    {
+        // A split by time would hide that a table was appended twice.
+        string?[] found =
+            Array.ConvertAll(tables, table => table?.Description.HoldOut?.HasCopies == true ? null : table?.SeriesDates);
+        if (found.DistinctBy(name => Wording.Key(name ?? "")).ToArray() is not [{ } column]
+            || Run.Model.From is not null || Parse([]).IsStated("data.time-column"))
+        {
+            return false;
+        }
+
+        string[] before = _runSettings;
+        try
+        {
+            Add($"data.time-column={HoconText.Quoted(column)}");
+            DraftedTime = column;
+        }
+        catch (HoconException)
+        {
+            // Some settings, such as validation.folds, exclude a time column. The warning then remains.
+            _runSettings = before;
+        }
+
+        return DraftedTime is not null;
+    }
 
     /// <summary>Adds a setting of the run that follows from the sites' data, as <c>path=value</c>.</summary>
     public void Add(string setting)

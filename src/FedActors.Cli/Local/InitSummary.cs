@@ -88,6 +88,12 @@ internal sealed class InitSummary(LocalFederation federation, InitPlan plan, Ini
         string task = DescribeTask();
         yield return plan.HasRun ? $"The run {plan.Run.Name} {task}. Its settings are in {federation.RunFile}."
             : $"The federation starts without a run. {federation.RunFile} is an example that {task}.";
+        if (plan.DraftedTime is { } time)
+        {
+            yield return $"The rows are a series by \"{time}\", so the latest ones are the test rows. For random test rows, "
+                + "add --set data.time-column=null to a new init.";
+        }
+
         if (SuggestsAuto)
         {
             // A test compares this figure with the record of bench published-aside.

@@ -8,6 +8,9 @@ internal sealed record InitTable(long Rows, SiteTable Description, ColumnProfile
 {
     public InitFindings? Findings { get; init; }
 
+    /// <summary>The column of dates by which the rows are a series, if test rows are random; otherwise null.</summary>
+    public string? SeriesDates { get; private init; }
+
     public LabelTrends? Trends { get; init; }
 
     /// <summary>Null unless the run is a forecast.</summary>
@@ -28,6 +31,10 @@ internal sealed record InitTable(long Rows, SiteTable Description, ColumnProfile
             || (description.WithholdsClasses && name == description.Label);
         WithheldList[] lists =
             [.. WithheldList.Find(read.Table, cellMin, read.Table.Options.Label).Where(list => IsMissed(list.Column))];
-        return new(rows, description, skipped, lists) { Predictors = read.Warnings.Predictors };
+        bool hasDates = read.SeriesColumn is { } series && read.Table.Profile.Find(series)?.Kind == ColumnKind.Date;
+        return new(rows, description, skipped, lists)
+        {
+            Predictors = read.Warnings.Predictors, SeriesDates = hasDates ? read.SeriesColumn : null,
+        };
     }
 }

@@ -6,7 +6,7 @@ internal sealed class TableKind(string name, ModelType model, string? option, Fa
     public override Job CreateJob(Problem problem) => CreateTableJob(problem, model);
 
     public override string[] ListOptions(Problem problem) =>
-        option is null ? ListLabelOptions(problem) : [.. ListLabelOptions(problem), "--model", option];
+        [.. ListLabelOptions(problem), "--model", option ?? (problem.Target == Target.Class ? "softmax" : "linear")];
 }
 
 internal sealed class ForecastKind() : Kind("forecast", Family.Seasonal)

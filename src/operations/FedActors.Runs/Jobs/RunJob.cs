@@ -21,6 +21,9 @@ internal sealed record RunJob
     /// <summary>The kind of a built-in model, or the path of the user's own network.</summary>
     public string? Model { get; init; }
 
+    /// <summary>Whether <see cref="DefaultModel"/> may choose if <see cref="Model"/> is null. Otherwise it is linear.</summary>
+    public bool PrefersAuto { get; init; }
+
     /// <summary>The class of the user's own network.</summary>
     public string? ModelClass { get; init; }
 

@@ -13,6 +13,7 @@ internal sealed class RunComposer(ClusterConnection cluster, ServerStarter? serv
 
     public FederationOptions Compose(RunJob job)
     {
+        job = DefaultModel.IsOpen(job) && job.File is null ? ChooseModel(job) : job;
         IReadOnlyList<string> chosen = JobSettings.ChooseForCluster(job);
         if (job.File is null && chosen is [])
         {
@@ -50,6 +51,16 @@ internal sealed class RunComposer(ClusterConnection cluster, ServerStarter? serv
         }
 
         return root.IsStated("run.wait-max") ? run : run with { Run = run.Run.WithAutomaticWait() };
+    }
+
+    private RunJob ChooseModel(RunJob job)
+    {
+        // Wrong options are reported before the cluster is asked.
+        _ = JobSettings.ChooseForCluster(job);
+        List<string> changes = Scenario.SettingsOf(job.CollectOverrides());
+        string? project = new RemoteRun(cluster.Module.Reader, changes).Project;
+        int sites = cluster.Signer.FindSites(project, cluster)?.Count ?? CountKnownSites();
+        return DefaultModel.Choose(job, cluster.Module.Reader, changes, sites);
     }
 
     private FederationOptions ComposeFromFile(ConfigSection root, StrategyCatalogue? installed)
