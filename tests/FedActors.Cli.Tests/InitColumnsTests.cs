@@ -172,6 +172,7 @@ public sealed class InitColumnsTests : IDisposable
     [InlineData("", "auto")]
     [InlineData("--masks --set data.ignored=[days] --set node.policy.cell-min=6", "auto")]
     [InlineData("--set run.rounds=3", "softmax")]
+    [InlineData("--set node.policy.runs=[study]", "softmax")]
     [InlineData("--set strategy.name=fedprox", "softmax")]
     [InlineData("--set aggregation.encryption=none", "softmax")]
     public void The_default_model_is_auto_unless_a_setting_excludes_it(string options, string kind)
@@ -185,6 +186,7 @@ public sealed class InitColumnsTests : IDisposable
     [InlineData("", true)]
     [InlineData(" --set data.time-column=null", false)]
     [InlineData(" --set validation.folds=3", false)]
+    [InlineData(" --set data.ignored=[days]", false)]
     public void A_series_by_dates_is_tested_on_its_latest_rows(string options, bool isDrafted)
     {
         var day = new DateOnly(2020, 1, 1);

@@ -97,10 +97,10 @@ class Session:
         return attempt
 
     def attempt_default(self, settings: Settings, write: Callable[[Path, list[Row]], None]) -> Attempt:
-        """Gives only the loss of the model that `init` chooses without `--model`."""
+        """Gives only the loss of the linear model, which is the default of a run file."""
         folder = self.write_sites("default", write)
         try:
-            self.train(folder, settings, model=None)
+            self.train(folder, settings, model="linear" if self.source.label_kind == "number" else "softmax")
             return Attempt(loss=self.score(folder, write))
         except Refusal as refusal:
             return Attempt(refusal=str(refusal))
@@ -130,6 +130,9 @@ class Session:
         else:
             options += ["--model", model] if model else []
             options += ["--regression"] if source.label_kind == "number" else []
+        if not source.horizon:
+            # The fresh rows are drawn at random, so the test rows are too.
+            options += ["--set", "data.time-column=null"]
         for path, value in settings.items():
             options += ["--set", f"{path}={json.dumps(value, ensure_ascii=False)}"] if value else []
         return options

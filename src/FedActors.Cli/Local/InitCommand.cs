@@ -63,7 +63,7 @@ internal static class InitCommand
             {
                 var deployment = new InitDeployment(federation, InitHost.Parse(address, parsed.GetValue(port)), named);
                 return Print(deployment.Create(
-                    InitPlan.ChooseModel(job, named.Count), parsed.GetValue(InitClasses.Distinct), lifetime));
+                    InitPlan.ChooseModel(job, named), parsed.GetValue(InitClasses.Distinct), lifetime));
             }
 
             if (named is [])
@@ -71,7 +71,7 @@ internal static class InitCommand
                 throw new UsageException("fedactors init needs SITE[=FILE], or --host NAME. See fedactors init --help.");
             }
 
-            job = named[0].HasImages ? job : InitPlan.ChooseModel(job, named.Count);
+            job = named[0].HasImages ? job : InitPlan.ChooseModel(job, named);
             IReadOnlyList<string> chosen = JobSettings.Choose(job, named[0].HasImages);
             bool needsExample = parsed.GetValue(noRun) && chosen is [] && job.File is null
                 && named.Any(site => site.File is not null);

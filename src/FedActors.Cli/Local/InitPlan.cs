@@ -106,8 +106,13 @@ internal sealed class InitPlan
         .Any(prefix => setting.StartsWith(prefix, StringComparison.Ordinal));
 
     /// <inheritdoc cref="DefaultModel.Choose" path="/summary"/>
-    public static RunJob ChooseModel(RunJob job, int sites) => DefaultModel.Choose(job, TabularSettings.Reader,
-        [.. job.CollectOverrides().Settings.Where(each => !IsOfNode(each, hasImages: false))], sites);
+    public static RunJob ChooseModel(RunJob job, IReadOnlyList<InitSite> sites)
+    {
+        ILookup<bool, string> isOfNode = job.CollectOverrides().Settings.ToLookup(each => IsOfNode(each, hasImages: false));
+        RunJob chosen = DefaultModel.Choose(job, TabularSettings.Reader, [.. isOfNode[false]], sites.Count);
+        bool IsAllowed() => StudyPolicy.AllowsExact(ReadNode(sites[0], isOfNode[true]).Rules, JobSettings.Auto);
+        return chosen == job || IsAllowed() ? chosen : job;
+    }
 
     /// <summary>
     /// Lets a model be tested on the latest rows if all tables are a series by the same column of dates, and the user has not
@@ -119,7 +124,7 @@ internal sealed class InitPlan
         string?[] found =
             Array.ConvertAll(tables, table => table?.Description.HoldOut?.HasCopies == true ? null : table?.SeriesDates);
         if (found.DistinctBy(name => Wording.Key(name ?? "")).ToArray() is not [{ } column]
-            || Run.Model.From is not null || Parse([]).IsStated("data.time-column"))
+            || _runFile is not null || Run.Model.From is not null || Parse([]).IsStated("data.time-column"))
         {
             return false;
         }

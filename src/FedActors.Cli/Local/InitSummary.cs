@@ -90,8 +90,8 @@ internal sealed class InitSummary(LocalFederation federation, InitPlan plan, Ini
             : $"The federation starts without a run. {federation.RunFile} is an example that {task}.";
         if (plan.DraftedTime is { } time)
         {
-            yield return $"The rows are a series by \"{time}\", so the latest ones are the test rows. For random test rows, "
-                + "add --set data.time-column=null to a new init.";
+            yield return $"The rows are a series by \"{time}\", so the latest ones are the test rows. Later runs need "
+                + $"{CommandText.FormatSettings([$"data.time-column={HoconText.Quoted(time)}"])} for the same ones.";
         }
 
         if (SuggestsAuto)

@@ -31,7 +31,11 @@ internal sealed record InitTable(long Rows, SiteTable Description, ColumnProfile
             || (description.WithholdsClasses && name == description.Label);
         WithheldList[] lists =
             [.. WithheldList.Find(read.Table, cellMin, read.Table.Options.Label).Where(list => IsMissed(list.Column))];
-        bool hasDates = read.SeriesColumn is { } series && read.Table.Profile.Find(series)?.Kind == ColumnKind.Date;
+
+        // Rows without a time would never be tested, and people are already held out whole.
+        bool hasDates = read is { SeriesColumn: { } series, People.Repeat: false }
+            && read.Table.Profile.Find(series) is { Kind: ColumnKind.Date, Missing: 0 }
+            && !DataRequest.Names(read.Table.Options.Ignored, series);
         return new(rows, description, skipped, lists)
         {
             Predictors = read.Warnings.Predictors, SeriesDates = hasDates ? read.SeriesColumn : null,

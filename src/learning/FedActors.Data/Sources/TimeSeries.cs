@@ -31,8 +31,12 @@ internal static class TimeSeries
                 .Run().FirstOrDefault(column => IsSeries(Array.FindAll(column.Values.ToArray(), double.IsFinite)))?.Name;
     }
 
-    private static bool HoldsTimes(ColumnProfile column) =>
-        column.Kind == ColumnKind.Date || (column.Kind == ColumnKind.Number && Names.Contains(Wording.Key(column.Name)));
+    /// <summary>A register that is sorted by the date of birth is no series.</summary>
+    private static bool NamesBirth(string column) =>
+        Wording.Key(column) is var key && (key is "dob" or "born" || key.Contains("birth", StringComparison.Ordinal));
+
+    private static bool HoldsTimes(ColumnProfile column) => (column.Kind == ColumnKind.Date && !NamesBirth(column.Name))
+        || (column.Kind == ColumnKind.Number && Names.Contains(Wording.Key(column.Name)));
 
     private static bool IsSeries(double[] times)
     {

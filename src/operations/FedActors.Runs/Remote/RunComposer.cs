@@ -58,9 +58,10 @@ internal sealed class RunComposer(ClusterConnection cluster, ServerStarter? serv
         // Wrong options are reported before the cluster is asked.
         _ = JobSettings.ChooseForCluster(job);
         List<string> changes = Scenario.SettingsOf(job.CollectOverrides());
-        string? project = new RemoteRun(cluster.Module.Reader, changes).Project;
-        int sites = cluster.Signer.FindSites(project, cluster)?.Count ?? CountKnownSites();
-        return DefaultModel.Choose(job, cluster.Module.Reader, changes, sites);
+        Project? project = cluster.Signer.FindChosen(new RemoteRun(cluster.Module.Reader, changes).Project, cluster);
+        return project?.Methods?.Contains(JobSettings.Auto) == false
+            ? job
+            : DefaultModel.Choose(job, cluster.Module.Reader, changes, project?.Sites?.Count ?? CountKnownSites());
     }
 
     private FederationOptions ComposeFromFile(ConfigSection root, StrategyCatalogue? installed)

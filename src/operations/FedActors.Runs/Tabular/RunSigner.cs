@@ -64,10 +64,13 @@ internal sealed class RunSigner(SiteKit kit, string? usual)
     }
 
     /// <summary>Returns the sites of the named or default project; null if it is open to all, or if there is none.</summary>
-    public IReadOnlyList<string>? FindSites(string? project, ClusterConnection cluster)
+    public IReadOnlyList<string>? FindSites(string? project, ClusterConnection cluster) => FindChosen(project, cluster)?.Sites;
+
+    /// <summary>Returns the stated project, or else the kit's default one; null for none.</summary>
+    public Project? FindChosen(string? project, ClusterConnection cluster)
     {
         string? name = project ?? usual;
-        return name is null or Project.None ? null : FindProject(name, cluster)?.Sites;
+        return name is null or Project.None ? null : FindProject(name, cluster);
     }
 
     /// <summary>Returns the projects that the kit may see, after registering its default project if that is missing.</summary>

@@ -34,6 +34,10 @@ internal static class StudyPolicy
         return refusal;
     }
 
+    /// <summary>Whether a site takes part in this kind of study without noise.</summary>
+    public static bool AllowsExact(DataSetRules rules, string kind) =>
+        !rules.RequiresPrivacy && (rules.Policy is not { } policy || Lists(policy, kind));
+
     /// <summary>Returns the permissions that every site must grant.</summary>
     public static SitePermissions Required(AnalysisNeeds needs, bool isMasked) =>
         needs.Permissions | (needs.GrowsTrees && !isMasked ? SitePermissions.UnmaskedHistograms : 0);
