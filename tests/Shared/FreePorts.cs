@@ -11,6 +11,12 @@ internal static class FreePorts
 {
     private const int First = 20_000, Last = 32_000;
 
+    // A port looks free until its seed node listens, and again while a test restarts that node.
+    private static readonly TimeSpan Reserved = TimeSpan.FromMinutes(10);
+
+    private static readonly string Reservations =
+        Directory.CreateDirectory(Path.Combine(Path.GetTempPath(), $"fedactors-ports-{Environment.UserName}")).FullName;
+
     /// <summary>Returns one free port.</summary>
     public static int Take() => Take(1)[0];
 
@@ -21,6 +27,11 @@ internal static class FreePorts
         while (ports.Count < count)
         {
             int port = Random.Shared.Next(First, Last);
+            if (!TryReserve(port))
+            {
+                continue;
+            }
+
             try
             {
                 using var listener = new TcpListener(IPAddress.Loopback, port);
@@ -35,5 +46,18 @@ internal static class FreePorts
         }
 
         return [.. ports];
+    }
+
+    /// <summary>Keeps all test processes from handing out the port again.</summary>
+    private static bool TryReserve(int port)
+    {
+        string file = Path.Combine(Reservations, $"{port}");
+        if (File.Exists(file) && TimeProvider.System.GetUtcNow() - File.GetLastWriteTimeUtc(file) < Reserved)
+        {
+            return false;
+        }
+
+        File.WriteAllBytes(file, [0]);
+        return true;
     }
 }
