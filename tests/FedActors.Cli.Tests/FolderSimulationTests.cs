@@ -26,7 +26,7 @@ public sealed class FolderSimulationTests : IDisposable
     [Fact]
     public void Each_site_trains_on_its_own_file_with_its_own_data_settings()
     {
-        Assert.Contains("simulate study", Run($"{Init} --label died --set data.test-share=0").Output);
+        Assert.Contains("simulate study", Run($"{Init} --label died --model softmax --set data.test-share=0").Output);
         File.AppendAllText(_directory["study/kits/east/node.conf"],
             "data.where = \"age < 50\"\nnode.policy.approval = manual\n");
 

@@ -131,7 +131,8 @@ public sealed class InitCommandTests : IDisposable
     [InlineData("--set run.rounds=3", null, 1)]
     public void Init_compresses_automatically_and_says_what_the_seed_node_sees(string options, int? maskedSitesMin, int quorum)
     {
-        CliOutcome init = Run(["init", "--to", "study", "--label", "the outcome", "a=a.csv", .. options.Split(' ')]);
+        CliOutcome init =
+            Run(["init", "--to", "study", "--label", "the outcome", "--model", "softmax", "a=a.csv", .. options.Split(' ')]);
 
         RunOptions run = TabularSettings.Reader.ReadAlone(ConfigurationLoader.Load(_directory["study/run.conf"], [])).Run;
         Assert.Equal((maskedSitesMin, quorum), (run.Encryption?.SitesMin, run.UploadsMin));
