@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using FedActors.Core.Projects;
 
 namespace FedActors.Runs.Remote;
 
