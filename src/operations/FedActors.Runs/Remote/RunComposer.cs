@@ -1,5 +1,4 @@
 using System.Diagnostics;
-using FedActors.Core.Projects;
 
 namespace FedActors.Runs.Remote;
 
@@ -59,10 +58,14 @@ internal sealed class RunComposer(ClusterConnection cluster, ServerStarter? serv
         // Wrong options are reported before the cluster is asked.
         _ = JobSettings.ChooseForCluster(job);
         List<string> changes = Scenario.SettingsOf(job.CollectOverrides());
-        Project? project = cluster.Signer.FindChosen(new RemoteRun(cluster.Module.Reader, changes).Project, cluster);
-        return project?.Methods?.Contains(JobSettings.Auto) == false
-            ? job
-            : DefaultModel.Choose(job, cluster.Module.Reader, changes, project?.Sites?.Count ?? CountKnownSites());
+        string? project = new RemoteRun(cluster.Module.Reader, changes).Project;
+        if (!cluster.Signer.CoversMethod(project, JobSettings.Auto, cluster))
+        {
+            return job;
+        }
+
+        int sites = cluster.Signer.FindSites(project, cluster)?.Count ?? CountKnownSites();
+        return DefaultModel.Choose(job, cluster.Module.Reader, changes, sites);
     }
 
     private FederationOptions ComposeFromFile(ConfigSection root, StrategyCatalogue? installed)

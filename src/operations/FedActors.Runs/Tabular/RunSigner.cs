@@ -66,8 +66,12 @@ internal sealed class RunSigner(SiteKit kit, string? usual)
     /// <summary>Returns the sites of the named or default project; null if it is open to all, or if there is none.</summary>
     public IReadOnlyList<string>? FindSites(string? project, ClusterConnection cluster) => FindChosen(project, cluster)?.Sites;
 
+    /// <summary>Whether the project allows this kind of model or analysis. Without a project, any is allowed.</summary>
+    public bool CoversMethod(string? project, string method, ClusterConnection cluster) =>
+        FindChosen(project, cluster)?.Methods?.Contains(method) != false;
+
     /// <summary>Returns the stated project, or else the kit's default one; null for none.</summary>
-    public Project? FindChosen(string? project, ClusterConnection cluster)
+    private Project? FindChosen(string? project, ClusterConnection cluster)
     {
         string? name = project ?? usual;
         return name is null or Project.None ? null : FindProject(name, cluster);
