@@ -119,8 +119,9 @@ public sealed class FittedModelTests : IDisposable
             "glm", "glm", new Dictionary<string, IReadOnlyList<string>> { ["family"] = [family], ["formula"] = [formula] });
         var settings = new AnalysisSettings(spec.Settings);
         var cohort = Cohort.Of(SmallTable.Rows(), new GlmMethod().Needs(settings));
-        var result = new StudyResult(cohort.Study, new Participants(60, 0), [cohort.Run(new GlmMethod(), settings)]);
-        (string name, byte[] bytes) = Assert.Single(FittedModelFile.All(new StudyPlan([spec]), result, "run", ["-999"]));
+        var result = new StudyResult(
+            cohort.Study with { MissingWords = ["-999"] }, new Participants(60, 0), [cohort.Run(new GlmMethod(), settings)]);
+        (string name, byte[] bytes) = Assert.Single(FittedModelFile.All(new StudyPlan([spec]), result, "run"));
         File.WriteAllBytes($"{_folder}/{name}", bytes);
         return FittedModelFile.Open($"{_folder}/{name}")!;
     }

@@ -7,6 +7,8 @@ namespace FedActors.Cli.Tests;
 
 public sealed class PredictCommandTests : IDisposable
 {
+    private const string PrivateBounds = "person-privacy { epsilon = 100, bounds { x = [-10, 10], y = [0, 20] } }";
+
     private const string Schema = """
         {"label":"ill","classes":["no","yes"],"columns":[{"name":"crp","kind":"number","mean":5,"deviation":2,"missing":5},{"name":"ward","kind":"category","values":["a","b"]}]}
         """;
@@ -93,6 +95,26 @@ public sealed class PredictCommandTests : IDisposable
 
         Assert.Equal(known[2], known[1]);
         Assert.NotEqual(other[2], other[1]);
+    }
+
+    [Theory]
+    [InlineData("analysis { kind = glm, family = gaussian, formula = \"y ~ x\" }")]
+    [InlineData("analysis { kind = glm, family = gaussian, formula = \"y ~ x\" }\n" + PrivateBounds)]
+    [InlineData("model.kind = linear, data { label = y, regression = true }\n" + PrivateBounds)]
+    public void The_model_of_every_study_knows_the_sites_markers_for_missing_values(string method)
+    {
+        static string WriteRow(int row) => $"s{row % 3},{(row % 40 == 0 ? -999 : row % 11)},{(row % 11) + (row % 7)}";
+        File.WriteAllLines(_directory["coded.csv"], ["site,x,y", .. Enumerable.Range(0, 900).Select(WriteRow)]);
+        File.WriteAllText(_directory["coded.conf"], $"data.csv {{ file = coded.csv, key = site, missing = [-999] }}\n{method}");
+        File.WriteAllText(_directory["new.csv"], "x,y\n-999,1\n,1\n3,1\n");
+
+        CliOutcome run = CliProcess.Run(_directory.Path, "run", "coded.conf", "--out", "coded");
+        string[] lines = CliProcess.Run(_directory.Path, "predict", "--model", "coded/model.safetensors", "--data", "new.csv")
+            .Output.Split('\n');
+
+        Assert.True(run.Code == 0, run.Errors);
+        Assert.Equal(lines[2], lines[1]);
+        Assert.NotEqual(lines[3], lines[1]);
     }
 
     [Fact]

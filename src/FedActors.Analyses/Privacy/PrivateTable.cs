@@ -21,6 +21,9 @@ internal sealed record PrivateTable(IReadOnlyList<double[][]> People)
     /// <inheritdoc cref="TableOptions.ListConfirmations"/>
     public IReadOnlyList<Confirmation>? Confirmations { get; init; }
 
+    /// <inheritdoc cref="TableOptions.MissingWords"/>
+    public IReadOnlyList<string>? MissingWords { get; init; }
+
     /// <summary>How well the rows fit the declarations. This must not leave the site.</summary>
     public string Note { get; init; } = "";
 
@@ -44,6 +47,7 @@ internal sealed record PrivateTable(IReadOnlyList<double[][]> People)
     public PrivateTable NoteOrigin(Table table) => this with
     {
         Confirmations = table.Options.ListConfirmations(),
+        MissingWords = table.Options.MissingWords,
         Counts = UnitCounts.Measure(table, new(table.Options.Group)),
         Version = ComputeVersion(table.Options.Group is { } group
             ? UnitCounts.HashGroups(table, group)

@@ -99,8 +99,7 @@ internal sealed class StudySession(ParseResult parsed) : Session(parsed)
 
     private void Save(LocalStudyResult result, StoredStudy study, string directory)
     {
-        IReadOnlyList<string>? missingWords = result.Options.Data.Csv.Table.MissingWords;
-        foreach (string path in StudyFiles.Write(directory, study.Result, study.Facts, ReportDirectory, missingWords))
+        foreach (string path in StudyFiles.Write(directory, study.Result, study.Facts, ReportDirectory))
         {
             Say($"wrote {path}");
         }

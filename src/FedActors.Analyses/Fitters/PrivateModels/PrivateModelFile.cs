@@ -17,7 +17,7 @@ internal sealed record PrivateModelFile(ModelVector Tensors, ModelCard Card) : I
         PrivateMethods.NoisyJson.Default.String);
 
     /// <summary>Returns null if the run has trained no private model.</summary>
-    public static PrivateModelFile? Of(StudyResult result, IReadOnlyList<string>? missingWords = null)
+    public static PrivateModelFile? Of(StudyResult result)
     {
         if (result.Analyses is not [{ Kind: StudyPlan.PrivateModelKind, Model: { } json }])
         {
@@ -27,7 +27,7 @@ internal sealed record PrivateModelFile(ModelVector Tensors, ModelCard Card) : I
         (ModelVector tensors, ModelCard card) = Read(json);
         return new PrivateModelFile(tensors, card with
         {
-            Schema = card.Schema! with { MissingWords = missingWords ?? [] },
+            Schema = card.Schema! with { MissingWords = result.Study.MissingWords ?? [] },
             Privacy = result.Study.DescribePrivacy(),
             Split = result.Study.Split,
             Partial = result.Partial?.DescribeProgress(),

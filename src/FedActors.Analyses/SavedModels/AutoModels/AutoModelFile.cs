@@ -47,7 +47,7 @@ internal sealed record AutoModelFile(FeaturePlan Plan, PlannedModel Model, IRead
     public Sha256Digest Digest => ModelFile.Digest(CreateTensors());
 
     /// <summary>Returns null if the run has held no contest.</summary>
-    public static AutoModelFile? Of(StudyResult result, IReadOnlyList<string>? missingWords = null)
+    public static AutoModelFile? Of(StudyResult result)
     {
         if (result.Analyses is not [{ Kind: StudyPlan.AutoKind, Model: { } json }])
         {
@@ -55,7 +55,7 @@ internal sealed record AutoModelFile(FeaturePlan Plan, PlannedModel Model, IRead
         }
 
         (FeaturePlan plan, PlannedModel model) = AutoModel.Read(json);
-        return new AutoModelFile(plan, model, missingWords ?? result.Study.MissingWords ?? [])
+        return new AutoModelFile(plan, model, result.Study.MissingWords ?? [])
         {
             IsPartial = result.Partial is not null, Derived = result.Study.Derived, Split = result.Study.Split,
         };

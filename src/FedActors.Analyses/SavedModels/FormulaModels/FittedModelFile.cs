@@ -14,20 +14,18 @@ internal static class FittedModelFile
     /// Returns one file for each model of a study: <c>model.safetensors</c>, or <c>model-NAME.safetensors</c> if there are
     /// several models.
     /// </summary>
-    /// <param name="missingWords">Additional strings that represented a missing value in the tables.</param>
-    public static IReadOnlyList<(string FileName, byte[] Bytes)> All(
-        StudyPlan plan, StudyResult result, string? run = null, IReadOnlyList<string>? missingWords = null)
+    public static IReadOnlyList<(string FileName, byte[] Bytes)> All(StudyPlan plan, StudyResult result, string? run = null)
     {
-        IReadOnlyList<FittedModel> models = Models(plan, result, run, missingWords);
+        IReadOnlyList<FittedModel> models = Models(plan, result, run);
         return [.. models.Select(model => (models.Count == 1 ? "model.safetensors" : $"model-{model.Note.Analysis.Name}.safetensors", Write(model)))];
     }
 
     /// <summary>The fitted models of a study, in the order of its analyses.</summary>
-    public static IReadOnlyList<FittedModel> Models(StudyPlan plan, StudyResult result, string? run, IReadOnlyList<string>? missingWords = null) =>
+    public static IReadOnlyList<FittedModel> Models(StudyPlan plan, StudyResult result, string? run) =>
     [
         .. plan.Analyses.Zip(result.Analyses)
             .Where(each => each is { First.Kind: "glm" or "cox", Second: { Model: not null, Terms.Count: > 0 } })
-            .Select(fit => new FittedModel(NoteOf(fit.First, result.Study, fit.Second), run, missingWords ?? [])),
+            .Select(fit => new FittedModel(NoteOf(fit.First, result.Study, fit.Second), run, result.Study.MissingWords ?? [])),
     ];
 
     /// <summary>Reads the fitted model from a file, or returns null if the file holds another kind of model.</summary>

@@ -47,9 +47,9 @@ internal sealed record TreeModelFile(TreeModel Model, IReadOnlyList<string> Miss
     public Sha256Digest Digest => ModelFile.Digest(TreeTensors.Of(Model));
 
     /// <summary>Returns the ensemble from a run's result, or null if the run did not train trees.</summary>
-    public static TreeModelFile? Of(StudyResult result, IReadOnlyList<string>? missingWords = null) =>
+    public static TreeModelFile? Of(StudyResult result) =>
         result.Analyses.FirstOrDefault(analysis => analysis.Kind == StudyPlan.TreesKind)?.Model is { } json
-            ? new TreeModelFile(TreeModel.Read(json), missingWords ?? result.Study.MissingWords ?? [])
+            ? new TreeModelFile(TreeModel.Read(json), result.Study.MissingWords ?? [])
             {
                 Partial = result.Partial, Derived = result.Study.Derived, Privacy = result.Study.DescribePrivacy(),
                 Split = result.Study.Split,

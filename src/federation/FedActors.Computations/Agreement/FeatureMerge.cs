@@ -76,10 +76,6 @@ internal sealed class FeatureMerge(
         }
     }
 
-    /// <summary>Returns the markers for missing values that predictions must recognise, or null if there are none.</summary>
-    public IReadOnlyList<string>? MissingWords(IEnumerable<StudyColumn> columns) =>
-        MissingUnion.Of(sites, columns.SelectMany(column => column.Levels ?? []), []) is [_, ..] words ? words : null;
-
     private static string? DescribeMixedText((string Site, SiteColumn? Column)[] found)
     {
         string[] others = [.. found.Where(each => each.Column is { IsText: false, IsEmpty: false }).Select(each => each.Site)];

@@ -3,6 +3,11 @@ namespace FedActors.Computations.Agreement;
 /// <summary>Combines the sites' missing-value markers into one list for the run.</summary>
 internal static class MissingUnion
 {
+    /// <summary>Returns the markers for missing values that predictions must recognise, or null if there are none.</summary>
+    public static IReadOnlyList<string>? ListForStudy(
+        IReadOnlyList<(string Site, SiteTable Table)> sites, IEnumerable<StudyColumn> columns) =>
+        Of(sites, columns.SelectMany(column => column.Levels ?? []), []) is [_, ..] words ? words : null;
+
     /// <summary>
     /// Returns every site's missing-value markers, except those that are a real value at some site. The built-in markers also
     /// apply unless all sites disable them.

@@ -13,7 +13,11 @@ internal sealed class StudyAgreement(StudyOptions run, bool isMasked)
     public Study Reach(AnalysisNeeds needs, IReadOnlyList<(string Site, SiteTable Table)> sites)
     {
         Study study = run.PrivateStudy() is { } declared
-            ? SitePrivacy.Merge(declared, isMasked, sites, MayChange) with { Confirmations = SiteTable.ListConfirmations(sites) }
+            ? SitePrivacy.Merge(declared, isMasked, sites, MayChange) with
+            {
+                Confirmations = SiteTable.ListConfirmations(sites),
+                MissingWords = MissingUnion.ListForStudy(sites, declared.Columns),
+            }
             : StudyMerge.Run(run.Plan, needs, sites) with { Core = ChooseCore(sites) };
         if (KindAgreement.WarnOfUndeclared(run, sites.Select(site => site.Table)) is [var undeclared])
         {

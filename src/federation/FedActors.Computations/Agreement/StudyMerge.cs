@@ -120,7 +120,7 @@ internal sealed class StudyMerge
         {
             CellMin = cellMin, RowsPerPerson = countsPeople ? rowsPerPerson : 0, AuthorsFit = authors,
             Notes = _notes.Count > 0 ? _notes : null, Regions = regions.Length > 0 ? regions : null,
-            Label = _features is null ? null : _needs.Outcome, MissingWords = _features?.MissingWords(columns),
+            Label = _features is null ? null : _needs.Outcome, MissingWords = MissingUnion.ListForStudy(_sites, columns),
             Confirmations = confirmations,
             GroupName = _sites.Select(each => each.Table.GroupName).OfType<string>().FirstOrDefault(),
             Edition = _edition, Remarks = remarks is [] ? null : remarks,

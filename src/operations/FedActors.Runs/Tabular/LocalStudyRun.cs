@@ -33,11 +33,11 @@ internal abstract class LocalStudyRun(MessageSink messages) : LocalRunHandle
     public override ModelPlace SaveModel(string file, CancellationToken cancellation = default)
     {
         StoredStudy study = _result?.Study ?? throw RefuseMissingModel();
-        return StudyFiles.WriteModel(file, study, _result.Options.Data.Csv.Table.MissingWords);
+        return StudyFiles.WriteModel(file, study);
     }
 
     public override byte[] ReadModel(CancellationToken cancellation = default) =>
-        WriteModel(_result?.Study ?? throw RefuseMissingModel(), _result.Options);
+        WriteModel(_result?.Study ?? throw RefuseMissingModel());
 
     protected abstract StudyFile LoadTables();
 
@@ -52,12 +52,8 @@ internal abstract class LocalStudyRun(MessageSink messages) : LocalRunHandle
     /// <summary>Adds to the facts of a result what only this place knows.</summary>
     protected virtual StudyFacts CompleteFacts(StudyFacts facts, StudyResult result) => facts;
 
-    private static byte[] WriteModel(StoredStudy study, StudyOptions options)
-    {
-        IReadOnlyList<string>? missingWords = options.Data.Csv.Table.MissingWords;
-        return StudyModels.Find(study.Result, missingWords)?.ToBytes()
-            ?? FittedModelFile.Write(StudyFiles.RequireOneModel(study, missingWords));
-    }
+    private static byte[] WriteModel(StoredStudy study) =>
+        StudyModels.Find(study.Result)?.ToBytes() ?? FittedModelFile.Write(StudyFiles.RequireOneModel(study));
 
     /// <summary>Whether a site has gone for good by the end of the run, so that it trains no model of its own.</summary>
     protected virtual bool IsDead(string site) => false;
@@ -107,7 +103,7 @@ internal abstract class LocalStudyRun(MessageSink messages) : LocalRunHandle
         bool hasModel = StudyModels.Find(estimates) is not null || FittedModelFile.Models(plan, estimates, run: null) is [_];
         if (hasModel && file.ListRows(estimates.Study) is [_, ..] rows)
         {
-            SiteModels = LocalSiteModels.Combine(options, WriteModel(stored, options), rows);
+            SiteModels = LocalSiteModels.Combine(options, WriteModel(stored), rows);
         }
 
         // The output of a private run has no figures outside its guarantee, and an analysis has no test rows.

@@ -7,13 +7,11 @@ namespace FedActors.Runs.Tabular;
 internal static class StudyFiles
 {
     /// <param name="report">The report's directory, or null to use a subfolder of the output directory.</param>
-    /// <param name="missingWords">The strings that denote missing values in the tables, which <c>predict</c> needs.</param>
     /// <returns>The paths of the files to show to the user.</returns>
-    public static IReadOnlyList<string> Write(
-        string directory, StudyResult result, StudyFacts facts, string? report = null, IReadOnlyList<string>? missingWords = null)
+    public static IReadOnlyList<string> Write(string directory, StudyResult result, StudyFacts facts, string? report = null)
     {
         using var files = new ResultFiles();
-        string[] saved = Add(files, directory, result, facts, missingWords);
+        string[] saved = Add(files, directory, result, facts);
 
         // A run in this process cannot be fetched again, so a report that fails must not cost its models.
         files.Commit();
@@ -23,16 +21,15 @@ internal static class StudyFiles
 
     /// <summary>Builds the result and then the models, without the report.</summary>
     /// <returns>Their paths.</returns>
-    public static string[] Add(
-        ResultFiles files, string directory, StudyResult result, StudyFacts facts, IReadOnlyList<string>? missingWords = null)
+    public static string[] Add(ResultFiles files, string directory, StudyResult result, StudyFacts facts)
     {
         List<(string Name, byte[] Bytes)> models = [];
         if (facts.Plan is { } plan)
         {
-            models.AddRange(FittedModelFile.All(plan, result, facts.Run, missingWords));
+            models.AddRange(FittedModelFile.All(plan, result, facts.Run));
         }
 
-        if (StudyModels.Find(result, missingWords) is { } trees)
+        if (StudyModels.Find(result) is { } trees)
         {
             models.Add((SavedModel.FileName, trees.ToBytes()));
         }
@@ -52,24 +49,24 @@ internal static class StudyFiles
     }
 
     /// <summary>Writes the run's trees, or the one model that it has fitted.</summary>
-    public static ModelPlace WriteModel(string file, StoredStudy study, IReadOnlyList<string>? missingWords = null)
+    public static ModelPlace WriteModel(string file, StoredStudy study)
     {
-        if (StudyModels.Find(study.Result, missingWords) is { } trees)
+        if (StudyModels.Find(study.Result) is { } trees)
         {
             ResultFiles.Write(file, trees.ToBytes());
             return new ModelPlace(study.Facts.Run, 0, $"{trees.Digest}", "") { Partial = study.Facts.Partial };
         }
 
-        FittedModel fitted = RequireOneModel(study, missingWords);
+        FittedModel fitted = RequireOneModel(study);
         ResultFiles.Write(file, FittedModelFile.Write(fitted));
         return new ModelPlace(study.Facts.Run, 0, $"{ModelFile.Digest(FittedModelFile.TensorOf(fitted))}", "");
     }
 
     /// <exception cref="UsageException">The run has fitted no model, or several.</exception>
-    public static FittedModel RequireOneModel(StoredStudy study, IReadOnlyList<string>? missingWords = null)
+    public static FittedModel RequireOneModel(StoredStudy study)
     {
         string run = study.Facts.Run;
-        return FittedModelFile.Models(study.Facts.Plan ?? new StudyPlan([]), study.Result, run, missingWords) switch
+        return FittedModelFile.Models(study.Facts.Plan ?? new StudyPlan([]), study.Result, run) switch
         {
             [var only] => only,
             [] => throw new UsageException(

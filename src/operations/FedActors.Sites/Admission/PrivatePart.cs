@@ -20,7 +20,7 @@ internal sealed class PrivatePart(PrivateStudy study, PrivateTable table, Privat
     public SiteTable Statement => new("", [])
     {
         GivesSums = false, Privacy = terms with { Recipe = study.Recipe }, Consent = Consent,
-        Confirmations = table.Confirmations,
+        Confirmations = table.Confirmations, MissingWords = table.MissingWords,
     };
 
     /// <summary>Returns why the site refuses the announced sites, as a clause, or null.</summary>
