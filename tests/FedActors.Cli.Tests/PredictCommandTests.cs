@@ -103,7 +103,7 @@ public sealed class PredictCommandTests : IDisposable
     [InlineData("model.kind = linear, data { label = y, regression = true }\n" + PrivateBounds)]
     public void The_model_of_every_study_knows_the_sites_markers_for_missing_values(string method)
     {
-        static string WriteRow(int row) => $"s{row % 3},{(row % 40 == 0 ? -999 : row % 11)},{(row % 11) + (row % 7)}";
+        static string WriteRow(int row) => $"s{row % 3},{(row % 40 == 0 ? -999 : row % 11)},{(row % 11) + (row % 7)}.{row}";
         File.WriteAllLines(_directory["coded.csv"], ["site,x,y", .. Enumerable.Range(0, 900).Select(WriteRow)]);
         File.WriteAllText(_directory["coded.conf"], $"data.csv {{ file = coded.csv, key = site, missing = [-999] }}\n{method}");
         File.WriteAllText(_directory["new.csv"], "x,y\n-999,1\n,1\n3,1\n");

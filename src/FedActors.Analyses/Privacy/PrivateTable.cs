@@ -47,7 +47,6 @@ internal sealed record PrivateTable(IReadOnlyList<double[][]> People)
     public PrivateTable NoteOrigin(Table table) => this with
     {
         Confirmations = table.Options.ListConfirmations(),
-        MissingWords = table.Options.MissingWords,
         Counts = UnitCounts.Measure(table, new(table.Options.Group)),
         Version = ComputeVersion(table.Options.Group is { } group
             ? UnitCounts.HashGroups(table, group)
@@ -118,7 +117,7 @@ internal sealed record PrivateTable(IReadOnlyList<double[][]> People)
             Lines = [.. people.Values.Select(person => person.Line)], Note = string.Join("; ", notes.OfType<string>()),
             HasDoubts = hasCopies || unread.Any(count => count > 0) || cells.Any(cell => cell.HasOtherDecimal), Draws = draws,
             Offered = [.. table.Profile.Columns.Select(column => column.Name).Except(table.Options.Ignored)],
-            UnknownIgnored = IgnoredColumns.ListUnknown(table),
+            UnknownIgnored = IgnoredColumns.ListUnknown(table), MissingWords = table.Options.MissingWords,
         };
     }
 
@@ -128,7 +127,7 @@ internal sealed record PrivateTable(IReadOnlyList<double[][]> People)
     /// <summary>Returns the people whose first row is on one of these lines.</summary>
     public PrivateTable Only(IReadOnlySet<long> lines) => new([.. People.Where((_, i) => lines.Contains(Lines[i]))])
     {
-        Draws = [.. Draws.Where(row => lines.Contains(row.Line))], Offered = Offered,
+        Draws = [.. Draws.Where(row => lines.Contains(row.Line))], Offered = Offered, MissingWords = MissingWords,
     };
 
     /// <summary>
