@@ -10,7 +10,7 @@ internal sealed class Auditing(RunCatalog runs, ILogger log)
     public void Start(FederationOptions run, string by)
     {
         string purpose = run.Description.Length > 0 ? $": {run.Description}" : "";
-        string settings = ChangedSettings.AsText(run with { SignedRequest = null, Run = run.Run with { StartedBy = null } });
+        string settings = ChangedSettings.AsRecord(run with { SignedRequest = null, Run = run.Run with { StartedBy = null } });
         Write(SeedAudit.Entry(SiteLogEvent.Request, "run", null, by, $"start{CodeOf(run)}{purpose}") with
         {
             Run = run.Name, Project = run.Project, DataSet = run.Data.Request.Set, Digest = $"{run.Configuration}",

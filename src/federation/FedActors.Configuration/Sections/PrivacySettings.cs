@@ -1,4 +1,3 @@
-using System.Collections.Concurrent;
 using static FedActors.Configuration.Declarations.Scopes;
 using static FedActors.Configuration.Reading.SettingType;
 
@@ -6,9 +5,6 @@ namespace FedActors.Configuration.Sections;
 
 internal static class PrivacySettings
 {
-    // Settings are read many times for one run, and the accountant is slow.
-    private static readonly ConcurrentDictionary<(ClientPrivacy Privacy, int Cohort), double> RoundEpsilons = new();
-
     // The defaults. A value of 0 means that the setting is unset and will be derived from the run.
     private static readonly ClientPrivacy Usual = new() { PopulationSize = 0, NoiseMultiplier = 0, EpsilonMax = 8, Delta = 1e-5, Accountant = AccountantKind.Pld };
 
@@ -95,6 +91,6 @@ internal static class PrivacySettings
         return privacy;
     }
 
-    private static double EpsilonOfOne(ClientPrivacy privacy, RunOptions run) => RoundEpsilons.GetOrAdd(
-        (privacy, run.CohortSize), _ => privacy.CreateAccountant().Epsilon([privacy.Releases(run.CohortSize, 1)], privacy.Delta));
+    private static double EpsilonOfOne(ClientPrivacy privacy, RunOptions run) =>
+        privacy.CreateAccountant().Epsilon([privacy.Releases(run.CohortSize, 1)], privacy.Delta);
 }

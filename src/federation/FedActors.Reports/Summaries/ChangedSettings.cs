@@ -79,7 +79,15 @@ internal static class ChangedSettings
     /// <summary>
     /// Returns an editable configuration that parses back to these options, with one line for each non-default setting.
     /// </summary>
-    public static string AsText(FederationOptions options)
+    public static string AsText(FederationOptions options) => WriteLines(options, isMinimal: true);
+
+    /// <summary>
+    /// Returns a configuration that parses back to these options, and may state values that follow from others. Finding those
+    /// takes a reading for each line, and the reading without a noise multiplier calibrates one, which can take seconds.
+    /// </summary>
+    public static string AsRecord(FederationOptions options) => WriteLines(options, isMinimal: false);
+
+    private static string WriteLines(FederationOptions options, bool isMinimal)
     {
         string json = Json(options);
         Dictionary<string, string> wanted = Flat(json), read = Read("");
@@ -96,7 +104,7 @@ internal static class ChangedSettings
 
             // Remove lines whose values follow from other lines. A redundant line would keep its old value when a user edits
             // the lines that it depends on.
-            foreach (string name in said.Reverse().ToArray())
+            foreach (string name in isMinimal ? said.Reverse().ToArray() : [])
             {
                 if (said.Remove(name) && !ReadsBack())
                 {

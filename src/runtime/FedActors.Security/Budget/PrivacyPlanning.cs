@@ -1,13 +1,8 @@
-using System.Collections.Concurrent;
-
 namespace FedActors.Core.Privacy;
 
 /// <summary>Derives the accountant and the noise level from a run's <see cref="ClientPrivacy"/>.</summary>
 public static class PrivacyPlanning
 {
-    // Settings are read many times for one run, and a calibration takes many convolutions.
-    private static readonly ConcurrentDictionary<Calibration, double> Multipliers = new();
-
     public static PrivacyEvent.SampledGaussian Releases(this ClientPrivacy privacy, int cohort, long rounds) =>
         new(privacy.NoiseMultiplier, privacy.AccountedRate(cohort), rounds);
 
@@ -21,13 +16,11 @@ public static class PrivacyPlanning
     /// <exception cref="ArgumentException">No noise multiplier is large enough.</exception>
     public static ClientPrivacy Calibrated(this ClientPrivacy privacy, int cohort, long rounds) => privacy with
     {
-        NoiseMultiplier = Multipliers.GetOrAdd(
-            new(privacy.Accountant, privacy.AccountedRate(cohort), rounds, privacy.EpsilonMax, privacy.Delta),
-            _ => NoiseCalibration.NoiseMultiplier(
-                privacy.CreateAccountant(),
-                multiplier => [(privacy with { NoiseMultiplier = multiplier }).Releases(cohort, rounds)],
-                privacy.EpsilonMax,
-                privacy.Delta)),
+        NoiseMultiplier = NoiseCalibration.NoiseMultiplier(
+            privacy.CreateAccountant(),
+            multiplier => [(privacy with { NoiseMultiplier = multiplier }).Releases(cohort, rounds)],
+            privacy.EpsilonMax,
+            privacy.Delta),
     };
 
     /// <summary>
@@ -43,6 +36,4 @@ public static class PrivacyPlanning
         privacy.Mechanism, clipNorm, SumMultiplier(privacy, cohort),
         privacy.AdaptiveClip.Enabled ? privacy.CountNoise(cohort) : null,
         cohort, privacy.Noise);
-
-    private readonly record struct Calibration(AccountantKind Accountant, double Rate, long Rounds, double Epsilon, double Delta);
 }
