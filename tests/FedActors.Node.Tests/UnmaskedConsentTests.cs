@@ -1,6 +1,7 @@
 using Contracts;
 using FedActors.Configuration.Options;
 using FedActors.Configuration.Tabular;
+using FedActors.Core.Policy;
 using Microsoft.Extensions.Logging.Abstractions;
 
 namespace FedActors.Node.Tests;
@@ -39,7 +40,45 @@ public sealed class UnmaskedConsentTests : IDisposable
     public void A_steward_who_approves_by_hand_decides_on_the_run() =>
         Assert.Equal(Acceptance.Waiting, Review(Robust, "node.policy.approval = manual").Decision);
 
-    private SiteDecision Review(string run, string node)
+    [Theory]
+    [InlineData(null, false)]
+    [InlineData("ward", false)]
+    [InlineData(null, true)]
+    [InlineData("ward", true)]
+    public void A_begun_run_goes_on_unmasked_only_if_the_log_has_such_an_update(string? set, bool wasMasked)
+    {
+        const string Ward = "node.data-sets.ward { source = csv, csv { file = rows.csv, label = y } }";
+        void Begin(SiteContext site)
+        {
+            Assert.True(site.Ledgers.Memory(site.Options.WithDataSet(set)!).Begin("heart", new(1), perDayMax: null));
+            using var log = SiteLog.Open(site.Options.State);
+            log.Write(new(DateTimeOffset.UnixEpoch, SiteLogEvent.Release, "update", "sent") { Run = "heart", Masked = wasMasked });
+        }
+
+        Acceptance expected = wasMasked ? Acceptance.Declined : Acceptance.Accepted;
+
+        Assert.Equal(expected, Review(set is null ? Robust : $"{Robust}, data.set = {set}", Ward, Begin).Decision);
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_run_that_began_before_the_node_had_a_log_goes_on_as_it_began(bool wasMasked)
+    {
+        void Begin(SiteContext site)
+        {
+            SiteMemory memory = site.Ledgers.Memory(site.Options);
+            Assert.True(memory.Begin("heart", new(1), perDayMax: null));
+            Assert.True(!wasMasked || memory.Reveal("heart", new(1)));
+            _ = DisclosureLedger.Open(site.Options.State);
+        }
+
+        Acceptance expected = wasMasked ? Acceptance.Declined : Acceptance.Accepted;
+
+        Assert.Equal(expected, Review(Robust, "", Begin).Decision);
+    }
+
+    private SiteDecision Review(string run, string node, Action<SiteContext>? prepare = null)
     {
         File.WriteAllLines(_directory["rows.csv"], ["age,y", .. Enumerable.Range(20, 60).Select(age => $"{age},{age % 2}")]);
         File.WriteAllText(_directory["node.conf"], $$"""
@@ -50,6 +89,8 @@ public sealed class UnmaskedConsentTests : IDisposable
         NodeOptions options = NodeProgram.Read(_directory["node.conf"], []);
         using var record = new SiteLog(Stream.Null);
         var site = new SiteContext(options, "hospitals", record, new SiteLedgers(NullLogger.Instance), HasTrainer: false);
+        Directory.CreateDirectory(options.State);
+        prepare?.Invoke(site);
         var asked = RunDescription.Of(TabularSettings.Reader.ReadText($"name = heart, data.source = declared\n{run}", "run.conf"));
         using SiteRun part = new RunReview(site, "", NullLogger.Instance).Examine(asked.Run, asked);
         return part.Decision();

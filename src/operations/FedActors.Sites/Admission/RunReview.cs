@@ -93,7 +93,7 @@ internal sealed class RunReview(SiteContext site, string lane, ILogger log, Code
             return new(run, description, options) { Refusal = ofPolicy };
         }
 
-        if (UnmaskedReview.IsAskedBy(description) && !UnmaskedReview.Allows(options, run, hasTrainer, site.Ledgers))
+        if (UnmaskedReview.IsAskedBy(description) && !UnmaskedReview.Allows(options, run, hasTrainer, site))
         {
             return new(run, description, options) { Refusal = UnmaskedReview.Refusal };
         }

@@ -13,8 +13,8 @@ internal static class UnmaskedReview
         run is null or { Study: null, Method.IsEvaluation: false, Protection.IsMasked: false };
 
     /// <param name="hasTrainer">Whether the data are read by the host program's own trainer.</param>
-    public static bool Allows(NodeOptions options, string run, bool hasTrainer, SiteLedgers ledgers) =>
-        AllowsNew(options, run, hasTrainer) || HasBegunUnmasked(options, run, ledgers);
+    public static bool Allows(NodeOptions options, string run, bool hasTrainer, SiteContext site) =>
+        AllowsNew(options, run, hasTrainer) || HasBegunUnmasked(options, run, site);
 
     /// <summary>Whether the site's settings let it begin such a run.</summary>
     public static bool AllowsNew(NodeOptions options, string run, bool hasTrainer)
@@ -39,8 +39,22 @@ internal static class UnmaskedReview
         _ => false,
     };
 
-    /// <summary>A run that has begun keeps the site's acceptance. The log, and not the seed node, says how it began.</summary>
-    private static bool HasBegunUnmasked(NodeOptions options, string run, SiteLedgers ledgers) =>
-        ledgers.Memory(options).Find(run) is not null
-        && SiteLog.Read(options.State).Any(entry => entry is { Kind: "update", Masked: false } && entry.Run == run);
+    /// <summary>A run that has begun keeps the site's acceptance. Its records, and not the seed node, say how it began.</summary>
+    private static bool HasBegunUnmasked(NodeOptions options, string run, SiteContext site)
+    {
+        if (site.Ledgers.Memory(options).Find(run) is not { } seen)
+        {
+            return false;
+        }
+
+        // Each data set has its own memory, but the node has one log and one list of disclosures.
+        string state = site.Options.State;
+        if (SiteLog.Read(state).Any(entry => entry is { Kind: "update", Masked: false } && entry.Run == run))
+        {
+            return true;
+        }
+
+        // A disclosure without a time is older than the log. Under masks, the site would have helped to unmask a round.
+        return seen.Reveals == 0 && DisclosureLedger.ReadRecorded(state).Any(each => each.Time is null && each.Run == run);
+    }
 }
