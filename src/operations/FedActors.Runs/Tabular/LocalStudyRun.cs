@@ -98,6 +98,10 @@ internal abstract class LocalStudyRun(MessageSink messages) : LocalRunHandle
         }
 
         StudyResult estimates = JsonSerializer.Deserialize(bytes, ResultJson.Default.StudyResult)!;
+
+        // A resumed run's stored result may lack the markers for missing values, which its model file needs.
+        IReadOnlyList<string>? markers = estimates.Study.MissingWords ?? study!.Study.MissingWords;
+        estimates = estimates with { Study = estimates.Study with { MissingWords = markers } };
         var stored = new StoredStudy(estimates, CompleteFacts(CollectFacts(file, outcome.End, bytes), estimates));
         StudyPlan plan = options.Plan;
         bool hasModel = StudyModels.Find(estimates) is not null || FittedModelFile.Models(plan, estimates, run: null) is [_];
