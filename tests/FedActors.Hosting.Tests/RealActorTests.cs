@@ -34,8 +34,7 @@ public sealed class RealActorTests
         foreach (ActorRefWithCell actor in actors)
         {
             // Heartbeats, repeated tasks and timers pile up. A private queue would leave at most one signal in the mailbox.
-            actor.Suspend();
-            await UntilAsync(() => Task.FromResult(actor.Underlying.NumberOfMessages >= 3));
+            await UntilAsync(() => TrySuspendAsync(actor, messagesMin: 3));
             int before = await CommittedAsync();
             await Task.Delay(300, Cancellation);
 
@@ -44,6 +43,26 @@ public sealed class RealActorTests
             actor.Resume();
             await UntilAsync(async () => await CommittedAsync() > before + 2);
         }
+    }
+
+    /// <summary>
+    /// Suspends the actor until its mailbox has filled. How many inputs come depends on the step of the round at which it stops,
+    /// so it is resumed if too few do.
+    /// </summary>
+    private static async Task<bool> TrySuspendAsync(ActorRefWithCell actor, int messagesMin)
+    {
+        bool IsFilled() => actor.Underlying.NumberOfMessages >= messagesMin;
+        actor.Suspend();
+        Task waited = Task.Delay(TimeSpan.FromSeconds(15), Cancellation);
+        await UntilAsync(() => Task.FromResult(IsFilled() || waited.IsCompleted));
+        if (IsFilled())
+        {
+            return true;
+        }
+
+        actor.Resume();
+        await Task.Delay(TimeSpan.FromSeconds(1), Cancellation);
+        return false;
     }
 
     private static async Task<ActorRefWithCell> ParentAsync<T>(IHost host) => (ActorRefWithCell)await host.Services
