@@ -1,11 +1,8 @@
 namespace FedActors.Promises.Tests.Checks;
 
-/// <summary>The model is close to a pooled fit of its family and beats each single site, or a finding says why not.</summary>
+/// <summary>The model is close to a pooled fit of its family and beats each single site, whatever a finding says.</summary>
 internal static class TableChecks
 {
-    // These name a cause. A finding that the model is no better than a constant names none.
-    private static readonly string[] Explanations = ["training-problem", "words-left-out"];
-
     // The other tables have no wards, or are no tables of patients.
     private static readonly Shape[] WithWards =
         [Shape.Interaction, Shape.OnlyCategories, Shape.RareOutcome, Shape.TwoPeaks, Shape.LongTail, Shape.SeveralVisits];
@@ -42,26 +39,13 @@ internal static class TableChecks
         RequireGood(kind, ClusterTrial.Run(kind, problem));
     }
 
-    /// <summary>A column that cannot be used must be named, in a refusal or a finding.</summary>
     private static void LearnsFromSource(Kind kind, int seed, Source source)
     {
         string column = source == Source.OneHotView ? nameof(Row.Ward) : nameof(VectorRow.Readings);
         Problem problem = kind.Draw(Shape.Ordinary, Draws.ShareSeed(seed, variants: 2));
-        Trial trial;
-        try
-        {
-            trial = Trial.Run(kind, problem.SupplyAs(source), kind.BriefRounds);
-        }
-        catch (BrokenPromiseException broken)
-        {
-            bool isNamed = broken.Message.Contains(column, StringComparison.Ordinal);
-            throw new BrokenPromiseException(isNamed ? Reason.OnlyWarned : Reason.NotNamed, broken.Message);
-        }
-
-        if (trial.FindNaming(column) is { } finding)
-        {
-            throw new BrokenPromiseException(Reason.OnlyWarned, $"{trial}: {finding.Message}");
-        }
+        var trial = Trial.Run(kind, problem.SupplyAs(source), kind.BriefRounds);
+        RunFinding? finding = trial.FindNaming(column);
+        Promise.Require(finding is null, Reason.FalseAlarm, $"{trial}: {finding?.Message}");
 
         FederatedModel model = kind.AttachCode(trial.Result.Model);
         double[][] predictions = Kind.ReadAnswers(model, problem, model.PredictAll(SiteSources.Flatten(problem)));
@@ -71,15 +55,7 @@ internal static class TableChecks
     private static void RequireGood(Kind kind, Problem problem)
     {
         var trial = Trial.Run(kind, problem);
-        RunFinding? cause = trial.Result.Findings.FirstOrDefault(finding => Explanations.Contains(finding.Kind));
-        try
-        {
-            Quality.RequireGood($"{trial}", problem, kind.Family, trial.Predictions);
-        }
-        catch (BrokenPromiseException broken) when (cause is not null && broken.Reason == Reason.PoorModel)
-        {
-            throw new BrokenPromiseException(Reason.OnlyWarned, $"{broken.Message} {cause.Message}");
-        }
+        Quality.RequireGood($"{trial}", problem, kind.Family, trial.Predictions);
     }
 
     internal sealed record AwkwardTable(Shape Shape, SiteMix Mix);

@@ -1,6 +1,6 @@
 namespace FedActors.Promises.Tests.Checks;
 
-/// <summary>A variant that gives no good model, and passes only because a warning or a refusal names the cause.</summary>
+/// <summary>A variant that passes with a warning, because the data for a good model never reach the run.</summary>
 /// <param name="Description">What happens, for the manual.</param>
 internal sealed record WarnedPass(Predicate<Kind> Covers, object Variant, string Description)
 {

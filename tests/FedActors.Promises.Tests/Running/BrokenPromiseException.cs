@@ -23,7 +23,7 @@ internal enum Reason
     Refused,
     WrongOutput,
 
-    /// <summary>The model is poor or missing, but a message names the cause. The check then passes, and says how.</summary>
+    /// <summary>A site has kept back the data for a good model, and a message says so. The check then passes.</summary>
     OnlyWarned,
 }
 
