@@ -21,6 +21,9 @@ internal sealed class UpdateGuard(
     // The least agreement with an update from another random seed, without and with a clear fall of the loss.
     private const double CosineMin = 0.5, CosineAfterFallMin = 0.1;
 
+    // Beside two random directions, noise lowers the loss this many times as much in fewer than 1 of 100 tests.
+    private const int RandomDirections = 2, ChanceFactor = 8;
+
     private static readonly float[] Fractions = [1, 1f / 32, 1f / 1024];
 
     /// <summary>The step along the gradient of the reported loss; null if the update is anything else.</summary>
@@ -116,7 +119,7 @@ internal sealed class UpdateGuard(
             loss - Probe(Move(update, fraction), task.RunSeed, trained)?.Loss >= SlopeShareMin * fraction * predictedFall);
     }
 
-    /// <summary>Whether the update does no harm and recurs with another random seed.</summary>
+    /// <summary>Whether the update does no harm, and either recurs with another random seed or beats random steps.</summary>
     private bool IsProgress(float[] update, double norm, TrainingOutcome.Trained trained)
     {
         if (Probe(Move(update, 1), task.RunSeed, trained) is not var (_, after)
@@ -131,7 +134,38 @@ internal sealed class UpdateGuard(
 
         // Noise too can lower the loss, if the model is confidently wrong about the site's own class.
         double cosineMin = rise < -ClearFall * Math.Abs(loss) ? CosineAfterFallMin : CosineMin;
-        return !doesHarm && Dot(update, repeated) > cosineMin * norm * MeasureNorm(repeated);
+        return !doesHarm
+            && (Dot(update, repeated) > cosineMin * norm * MeasureNorm(repeated) || BeatsRandomSteps(-rise, norm, trained));
+    }
+
+    /// <summary>Other batches give another direction if few rows are still wrong, but each update fits its own batches.</summary>
+    /// <param name="fall">How much the update has lowered the loss on those batches.</param>
+    private bool BeatsRandomSteps(double fall, double norm, TrainingOutcome.Trained trained)
+    {
+        if (fall <= 0)
+        {
+            return false;
+        }
+
+        var random = new SeededRandom(task.RunSeed ^ 1, task.Round.Value, task.Client.Value, RandomPurpose.Faults);
+        float[] step = new float[model.Dimension];
+        double? squares = 0;
+        for (int direction = 0; direction < RandomDirections; direction++)
+        {
+            foreach (Range tensor in Parameters)
+            {
+                foreach (ref float value in step.AsSpan(tensor))
+                {
+                    value = (float)random.NextGaussian();
+                }
+            }
+
+            ModelVector moved = Move(step, (float)(norm / MeasureNorm(step)));
+            double? change = Probe(moved, task.RunSeed, trained)?.Loss - trained.TrainLoss;
+            squares += change * change;
+        }
+
+        return fall * fall > ChanceFactor * ChanceFactor * squares / RandomDirections;
     }
 
     /// <summary>Trains once more without changing the site's saved state. Returns null if the trainer fails.</summary>

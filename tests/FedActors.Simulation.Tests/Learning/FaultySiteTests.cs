@@ -81,6 +81,18 @@ public sealed class FaultySiteTests : IDisposable
     [Theory]
     [InlineData(Plain)]
     [InlineData(Masks)]
+    public void A_site_whose_weak_sensor_is_learnt_last_is_not_accused(string sum)
+    {
+        WriteClasses("weak sensor", classes: 4);
+
+        RunSummary run = Play(Network, sum, "training.learning-rate=0.05", "data.csv.confirmed-units=[a,b,c,d,e,f,g,h]");
+
+        Assert.Empty(FindAccusations(run));
+    }
+
+    [Theory]
+    [InlineData(Plain)]
+    [InlineData(Masks)]
     public void A_reversed_label_is_named_but_unlike_shares_of_the_classes_are_not(string sum)
     {
         WriteClasses("reversed", classes: 2);
@@ -122,9 +134,12 @@ public sealed class FaultySiteTests : IDisposable
                 "own class" when site == Odd && random.NextBool(0.8) => classes,
                 _ => random.Sample(classes, 1)[0],
             };
-            double Mean(int column) => (column == truth ? 2.5 : 0) + (sites == "shifted" && column % 4 == site ? 0.7 : 0);
+            double oddGain = site == Odd ? 0.1 : 1;
+            (double signal, double gain) = sites == "weak sensor" ? (5.0, oddGain) : (2.5, 1.0);
+            double Mean(int column) => (column == truth ? signal : 0) + (sites == "shifted" && column % 4 == site ? 0.7 : 0);
+            double Measure(int column) => gain * (random.NextGaussian() + Mean(column));
             return $"s{site},c{(sites == "reversed" && site == Odd ? 1 - truth : truth)},"
-                + string.Join(',', Enumerable.Range(0, 8).Select(column => $"{random.NextGaussian() + Mean(column):0.00}"));
+                + string.Join(',', Enumerable.Range(0, 8).Select(column => $"{Measure(column):0.00}"));
         }
 
         File.WriteAllLines(
