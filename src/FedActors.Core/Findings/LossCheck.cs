@@ -105,7 +105,9 @@ internal sealed class LossCheck
             return null;
         }
 
-        if (FindOverfit(_latest) is { } overfit)
+        // Until the global model has settled, each site's copy fits its own rows far better, although nothing has overfitted.
+        bool hasSettled = _rounds >= FallRoundsMin && FindFall(round => round.EvaluatedLoss, FallingHeldOutLoss) is null;
+        if (hasSettled && FindOverfit(_latest) is { } overfit)
         {
             return overfit;
         }

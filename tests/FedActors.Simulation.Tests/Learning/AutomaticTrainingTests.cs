@@ -160,6 +160,14 @@ public sealed class AutomaticTrainingTests : IDisposable
     public void A_doubtful_run_ends_with_a_warning(string warning, params string[] settings) =>
         Assert.Contains(warning, Play(settings).Summary.Quality!.TrainingWarning);
 
+    [Fact]
+    public void One_round_at_unlike_sites_is_not_called_overfitting()
+    {
+        var quickstart = Scenarios.Played.Of("quickstart", new ScenarioOverrides { Rounds = 1 });
+
+        Assert.Null(quickstart.Summary.Quality!.TrainingWarning);
+    }
+
     private Played Play(params string[] settings)
     {
         var log = new RunLog(() => 0);

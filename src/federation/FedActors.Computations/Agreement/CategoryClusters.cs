@@ -20,9 +20,10 @@ internal sealed record CategoryClusters(IReadOnlyList<string> Sites, IReadOnlyLi
         bool mostAgree = 2 * varied.Max(cluster => cluster.Sites.Count) > clusters.Sum(cluster => cluster.Sites.Count);
         (int fewest, int most) = (varied.Min(cluster => cluster.Words.Count), varied.Max(cluster => cluster.Words.Count));
 
-        // Only two answers have so many usual spellings that three groups of sites can each choose another.
+        // Only two answers have so many usual spellings that three groups of sites can each choose another. A group with one
+        // level of its own has no such pair.
         bool canBePaired = varied.Length == 2 ? most - fewest <= 1 : most == 2;
-        return mostAgree || canBePaired;
+        return mostAgree || (canBePaired && varied.Length == clusters.Count);
     }
 
     /// <summary>Groups the sites.</summary>
