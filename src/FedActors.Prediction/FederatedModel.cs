@@ -116,6 +116,14 @@ public sealed class FederatedModel
         return WithEngine(_engine.WithIntervals([.. coverages]));
     }
 
+    /// <summary>
+    /// Returns this model without its doubts about some columns. Otherwise a row whose number looks like a missing-value code or
+    /// another unit gets only a <see cref="Prediction.Problem"/>. The confirmation is not saved.
+    /// </summary>
+    /// <exception cref="ArgumentException">The model has no such column.</exception>
+    /// <exception cref="InvalidModelException">The model was not trained on a table.</exception>
+    public FederatedModel WithConfirmedValues(params string[] columns) => WithEngine(_engine.WithConfirmedValues([.. columns]));
+
     /// <summary>Scores the content of a PNG or JPEG file.</summary>
     /// <exception cref="InvalidModelException">The model was not trained on images, or needs a network.</exception>
     public Prediction PredictImage(ReadOnlySpan<byte> file) => _engine.ScoreImage(file);

@@ -101,13 +101,36 @@ public sealed class TableModelTests
         TableModel trees = PlannedModels.Load(new TreeModelFile(table.Train(table.Options).Model, []));
         double mean = known.Average(), deviation = Math.Sqrt(known.Average(each => Math.Pow(each - mean, 2)));
 
-        Assert.All([trees, trees with { Ranges = TrainedRange.ListForMoments("x", mean, deviation) }], model =>
+        Assert.All([trees, trees with { Ranges = new(TrainedRange.ListForMoments("x", mean, deviation)) }], model =>
         {
             IReadOnlyList<string> Warn(int rows, double factor) =>
                 new TablePredictor(model, Open(model.Schema, [[.. DrawAmounts(rows).Select(each => factor * each)]]), [])
                     .Questions;
             Assert.Empty(Enumerable.Range(1, 20).SelectMany(size => Warn(4 + (size * size), 1.1)));
             Assert.All([88, 1 / 88.0], factor => Assert.StartsWith("the mean of x", Assert.Single(Warn(60, factor))));
+        });
+    }
+
+    [Theory]
+    [InlineData(-999, "a code")]
+    [InlineData(9999, "a code")]
+    [InlineData(50 * 88, "another unit")]
+    [InlineData(50 / 88.0, "another unit")]
+    public void A_single_stray_number_gets_no_prediction_and_is_not_blamed_on_the_other_rows(double stray, string doubt)
+    {
+        double[] DrawAmounts(int rows) => Draw(() => 50 + (8 * DrawNormal()), missing: 0, rows);
+        double[] x = DrawAmounts(600);
+        var table = new BoostTable(
+            [new("x"), new("y", ["no", "yes"])], [x, [.. x.Select(each => each > 30 + (40 * _random.NextDouble()) ? 1 : 0)]]);
+        TableModel trees = PlannedModels.Load(new TreeModelFile(table.Train(table.Options).Model, []));
+
+        Assert.All([trees, trees with { Ranges = new(TrainedRange.ListForMoments("x", 50, 8)) }], model =>
+        {
+            var predictor = new TablePredictor(model, Open(model.Schema, [[stray, .. DrawAmounts(6)]]), []);
+            Prediction[] rows = [.. predictor.Run()];
+            Assert.Empty(predictor.Questions);
+            Assert.Contains($"looks like {doubt}", rows[0].Problem, StringComparison.Ordinal);
+            Assert.All(rows[1..], row => Assert.Null(row.Problem));
         });
     }
 
@@ -126,6 +149,24 @@ public sealed class TableModelTests
 
         Assert.All([20, 100, 1000],
             rows => Assert.Empty(new TablePredictor(model, Open(model.Schema, [DrawAmounts(rows)]), []).Questions));
+    });
+
+    [Fact]
+    public void No_row_of_a_sound_column_is_stray_whatever_its_skew() => Assert.All(Enumerable.Range(0, 24), at =>
+    {
+        (double skew, double zeros) = (0.25 * (1 + (at % 6)), at / 6 % 2 * 0.8);
+        double[] DrawAmounts(int rows) =>
+            Draw(() => _random.NextDouble() < zeros ? 0 : Math.Round(50 * Math.Exp(skew * DrawNormal())), missing: 0, rows);
+        double[] x = DrawAmounts(at < 12 ? 300 : 1000), y = [.. x.Select(value => value > 100 * _random.NextDouble() ? 1 : 0)];
+        var table = new BoostTable([new("x"), new("y", ["no", "yes"])], [x, y]);
+        TableModel model = PlannedModels.Load(new TreeModelFile(table.Train(table.Options with { Count = 12 }).Model, []));
+        double mean = x.Average(), deviation = Math.Sqrt(x.Average(each => Math.Pow(each - mean, 2)));
+
+        Assert.All([model.Ranges, new(TrainedRange.ListForMoments("x", mean, deviation))], ranges =>
+        {
+            var strays = new StrayNumbers(model.Schema, ranges);
+            Assert.DoesNotContain(DrawAmounts(5000), value => strays.Find([value]) is not null);
+        });
     });
 
     /// <param name="columns">For each of the schema's columns: numbers, indices of levels, or NaN.</param>

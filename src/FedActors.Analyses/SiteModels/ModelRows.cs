@@ -71,7 +71,9 @@ internal sealed class ModelRows
 
     private static IEnumerable<InputBlock> ReadBlocks(TableModel model, Table table, long[] lines, CancellationToken cancellation)
     {
-        (RowEncoder encoder, InputBlock block, int next) = (new(table, model, kept: []), new(model.Features), 0);
+        // The run has asked its questions about these rows, and scores all of them.
+        var encoder = new RowEncoder(table, model with { Ranges = TrainedRanges.None }, kept: []);
+        (InputBlock block, int next) = (new(model.Features), 0);
         foreach (CellRows cells in table.EachRow().Where(cells => next < lines.Length && cells.Line == lines[next]))
         {
             encoder.Add(cells, block);

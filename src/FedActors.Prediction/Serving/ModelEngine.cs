@@ -73,6 +73,19 @@ internal sealed record ModelEngine(string Name, TableModel? Model)
         ? throw new InvalidModelException($"{Name} has no prediction intervals: {obstacle}")
         : this with { Coverages = coverages };
 
+    /// <exception cref="ArgumentException">The model has no such column.</exception>
+    public ModelEngine WithConfirmedValues(string[] columns)
+    {
+        TableModel model = RequireTable();
+        string[] known = [.. model.Schema.Columns.Select(column => column.Name)];
+        if (Array.Find(columns, name => !DataRequest.Names(known, name)) is { } unknown)
+        {
+            throw new ArgumentException($"{Name} has no column \"{unknown}\".", nameof(columns));
+        }
+
+        return this with { Model = model with { Ranges = model.Ranges.Except(columns) } };
+    }
+
     /// <inheritdoc cref="TableScorer{TRow}.Forecast"/>
     public (ForecastStep[] Steps, ForecastTrace Trace) Forecast<TRow>(IEnumerable<TRow> rows) =>
         Model is not null && Forecasts(Model)
@@ -108,7 +121,10 @@ internal sealed record ModelEngine(string Name, TableModel? Model)
 
     /// <summary>Returns an engine whose scores are the encoded features.</summary>
     public ModelEngine CreateEncoder() => RequireTable() is { Features.Gaps: GapPolicy.Fill } model
-        ? new ModelEngine(Name, NetworkModel.Wrap(model.Schema, rows => [.. rows.Encoded])) { Classes = [] }
+        ? new ModelEngine(Name, NetworkModel.Wrap(model.Schema, rows => [.. rows.Encoded]) with { Ranges = model.Ranges })
+        {
+            Classes = [],
+        }
         : throw new InvalidModelException($"{Name} is no network, so it has no encoded features. Call Predict.");
 
     private static bool Forecasts(TableModel model) => model.Features is PlanFeatures { Forecast: not null };

@@ -21,7 +21,7 @@ internal sealed class ObjectScorer<TRow> : IRowScorer<TRow>
         _missing = new Cells(options.MissingWords);
         ColumnEncoder[] columns =
             [.. model.Schema.Columns.Select((column, at) => new ColumnEncoder(at, column, new(), _missing, options))];
-        _gaps = new RowGaps(columns, model.Features, mayFill: true);
+        _gaps = new RowGaps(columns, model.Features, new StrayNumbers(model.Schema, model.Ranges), mayFill: true);
         _encoder = new FeatureEncoder(columns, _gaps.MayFill);
         _written = [.. model.Features.WrittenColumns.Select(name => Array.IndexOf(names, name))];
     }

@@ -52,6 +52,24 @@ public sealed class PredictionTests : LibraryTest
             model.Classes.Count > 0 ? column.StartsWith("P(", StringComparison.Ordinal) : column == "prediction";
     }
 
+    [Theory]
+    [InlineData("linear")]
+    [InlineData("auto")]
+    [InlineData("glm")]
+    public async Task A_row_with_a_code_gets_no_prediction_until_its_column_is_confirmed(string kind)
+    {
+        Job job = kind == "glm" ? Job.Glm("Smoker ~ Age + Cost", GlmFamily.Binomial) : Jobs[kind];
+        FederatedModel model = (await SimulateAsync(job, Patient.DrawSites())).Model;
+        Patient coded = Patient.Draw(seed: 5)[0] with { Age = -9999 };
+
+        Prediction refused = model.Predict(coded), confirmed = model.WithConfirmedValues("Age").Predict(coded);
+
+        Assert.StartsWith("Age: -9999 looks like a code for a missing value", refused.Problem);
+        Assert.Empty(refused.Scores);
+        Assert.Null(confirmed.Problem);
+        Assert.Throws<ArgumentException>(() => model.WithConfirmedValues("Height"));
+    }
+
     [Fact]
     public async Task A_forecast_finds_its_history_among_the_rows_of_the_call()
     {

@@ -18,7 +18,7 @@ internal static class FittedModels
         {
             IsFloat64 = true,
             FurtherScores = model.Cox is null ? [] : ["hazardRatio", .. times.Select(time => $"S({time})")],
-            Ranges = model.Design.Columns.SelectMany((column, at) => ListRanges(model, column, at)),
+            Ranges = new(model.Design.Columns.SelectMany((column, at) => ListRanges(model, column, at))),
             Warnings = [.. ListWarnings(model, times)],
             Notes = [$"the model predicts {model.Meaning}"],
             Metadata = FittedModelFile.NotesOf(model),

@@ -22,7 +22,7 @@ internal static class PlannedModels
         var features = new PlanFeatures(plan, file.Schema, written: []);
         OutputLink ofNumber = trees.IsNonNegative ? OutputLink.NonNegative : OutputLink.Identity;
         OutputLink link = isClass ? OutputLink.CreateSoftmax(trees.Outputs) : ofNumber;
-        return new TableModel(file.Card, features, [new TreeSum(features, trees)], link) { Ranges = SplitRanges.List(trees) };
+        return new TableModel(file.Card, features, [new TreeSum(features, trees)], link) { Ranges = new(SplitRanges.List(trees)) };
     }
 
     /// <param name="schema">How rows are read, if another model decides that.</param>
@@ -49,9 +49,9 @@ internal static class PlannedModels
         return new TableModel(file.Card, features, summands, link)
         {
             // New rows are expected to be later than all training rows.
-            Ranges = plan.Features
+            Ranges = new(plan.Features
                 .Where(each => each is { Kind: FeatureKind.Value, Deviation: > 0 } && each.Column != plan.Series?.Time)
-                .SelectMany(each => TrainedRange.ListForMoments(each.Column, each.Mean, each.Deviation)),
+                .SelectMany(each => TrainedRange.ListForMoments(each.Column, each.Mean, each.Deviation))),
         };
     }
 

@@ -58,9 +58,12 @@ internal static class SplitRanges
             : range with { Share = Math.Min(inside, 1 - Math.Max(tail, TailMax)), Tolerated = 0 };
 
         (double below, double above) = (share(Side.Below, lower), share(Side.Above, upper));
-        double low = first > 0 ? first / 2 : first - Math.Max(width, -first);
-        yield return Weigh(all with { Low = low }, share(Side.Above, first), below);
-        yield return Weigh(all with { High = last + Math.Max(width, Math.Abs(last)) }, share(Side.Below, last), above);
+        double low = first > 0 ? first / 2 : first - Math.Max(width, -first), high = last + Math.Max(width, Math.Abs(last));
+        bool isMeasurement = first > 0 && last <= QuartileFactor * first
+            && thresholds.Length >= ThresholdsMin && Math.Max(below, above) < TailMax;
+        TrainedRange ends = all with { Typical = isMeasurement ? thresholds[thresholds.Length / 2] : null };
+        yield return Weigh(ends with { Low = low }, share(Side.Above, first), below);
+        yield return Weigh(ends with { High = high }, share(Side.Below, last), above);
         if (first > 0)
         {
             yield return Weigh(all with { Low = lower / QuartileFactor }, share(Side.Above, lower), below);

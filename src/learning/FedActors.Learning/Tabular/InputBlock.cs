@@ -68,7 +68,7 @@ internal sealed class InputBlock(ModelFeatures features)
         Span<double> values = GetValues(Count - 1);
         gaps.BeginRow();
         _ = _width > 0 ? encoder.Encode(cells, Encoded[^_width..], values) : encoder.ReadValues(cells, values);
-        gaps.EndRow(cells);
+        gaps.EndRow(cells, values);
         if (gaps.Problem is not null)
         {
             // Such a row is no history for other rows either.

@@ -8,7 +8,7 @@ internal static class NetworkModel
     {
         Schema schema = model.Card.Schema ?? throw new ArgumentException("The model has no schema.", nameof(model));
         var layers = new DenseLayers(model.ResolveScarceLevels());
-        return new(model.Card, new ScaledFeatures(schema), [layers], model.Link) { Ranges = ListRanges(schema) };
+        return new(model.Card, new ScaledFeatures(schema), [layers], model.Link) { Ranges = new(ListRanges(schema)) };
     }
 
     /// <summary>Wraps a network that other code runs. It can be neither explained nor exported.</summary>
@@ -17,7 +17,7 @@ internal static class NetworkModel
     {
         var features = new ScaledFeatures(schema) { IsOneBlock = mixesRows };
         var card = new ModelCard { Schema = schema };
-        return new(card, features, [new OwnCode(score)], OutputLink.Identity) { Ranges = ListRanges(schema) };
+        return new(card, features, [new OwnCode(score)], OutputLink.Identity) { Ranges = new(ListRanges(schema)) };
     }
 
     private static IEnumerable<TrainedRange> ListRanges(Schema schema) => schema.Columns

@@ -29,7 +29,9 @@ internal sealed class RowEncoder
         var advice = new ColumnAdvice(table);
         _encoder = new FeatureEncoder(table, _schema, advice.MissingFeature, MayFill);
         _columns = _encoder.Columns;
-        _gaps = new RowGaps(_columns, model.Features, table.Options.MissingValues == MissingValues.Fill);
+        string[] confirmed = [.. table.Options.ConfirmedValues, .. table.Options.ConfirmedUnits];
+        var strays = new StrayNumbers(_schema, model.Ranges.Except(confirmed));
+        _gaps = new RowGaps(_columns, model.Features, strays, table.Options.MissingValues == MissingValues.Fill);
         if (model.Features.Label is { } label && _encoder.Label is { Place: var place } found)
         {
             if (found.Profile?.DiffersFrom(_schema.Label.Unit) == true)
@@ -84,8 +86,6 @@ internal sealed class RowEncoder
             return notes;
         }
     }
-
-    private ILookup<string, TrainedRange> Ranges => field ??= _model.Ranges.ToLookup(range => range.Column);
 
     private bool KeepsMissing => _model.Features.Gaps == GapPolicy.Keep;
 
@@ -184,7 +184,7 @@ internal sealed class RowEncoder
             return null;
         }
 
-        TrainedRange[] ranges = [.. Ranges[encoder.Column.Name]];
+        TrainedRange[] ranges = [.. _model.Ranges[encoder.Column.Name]];
         bool isKnown = profile.DoubtCause == DoubtCause.MissingCode && ranges is not []
             && ranges.All(range => range.Contains(profile.Quantiles[0]) && range.Contains(profile.Quantiles[^1]));
         return isKnown ? null : $"column \"{profile.Name}\": {profile.Doubt}";
@@ -201,7 +201,7 @@ internal sealed class RowEncoder
 
         ColumnProfile found =
             profile.IsPercent && encoder.Column.Unit == SchemaColumn.Percent ? profile.WithoutPercent() : profile;
-        return Ranges[encoder.Column.Name].Select(range => range.FindShift(found)).FirstOrDefault(shift => shift is not null);
+        return _model.Ranges[encoder.Column.Name].Select(range => range.FindShift(found)).OfType<string>().FirstOrDefault();
     }
 
     /// <summary>Returns advice if rows get no prediction because of a column's unknown levels; otherwise null.</summary>

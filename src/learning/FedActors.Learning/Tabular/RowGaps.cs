@@ -1,10 +1,10 @@
 namespace FedActors.Learning.Tabular;
 
 /// <summary>
-/// Decides whether a row with missing or unknown values can be scored. Rows of files and objects share these rules.
+/// Decides whether a row with missing, unknown or stray values can be scored. Rows of files and objects share these rules.
 /// </summary>
 /// <param name="mayFill">False if the user has asked that no missing value be filled.</param>
-internal sealed class RowGaps(ColumnEncoder[] columns, ModelFeatures features, bool mayFill)
+internal sealed class RowGaps(ColumnEncoder[] columns, ModelFeatures features, StrayNumbers strays, bool mayFill)
 {
     private readonly List<(string Column, string? Unknown)> _filled = [];
     private readonly bool _areAllTicked = columns.All(encoder => encoder.IsTicked);
@@ -66,9 +66,10 @@ internal sealed class RowGaps(ColumnEncoder[] columns, ModelFeatures features, b
         return Problem is null;
     }
 
-    /// <summary>Rejects an encoded row that has no value at all.</summary>
-    public void EndRow(CellRows row)
+    /// <summary>Rejects an encoded row that has a stray number, or no value at all.</summary>
+    public void EndRow(CellRows row, ReadOnlySpan<double> values)
     {
+        Problem ??= strays.Find(values);
         bool hasValue = _filled.Count == 0 || _filled.Count + CountEmptyTicks(row) < columns.Length;
         if (Problem is not null || hasValue || features.MayLackAll)
         {

@@ -11,7 +11,7 @@ internal sealed record TableModel(ModelCard Card, ModelFeatures Features, IModel
     public Schema Schema => Features.Schema;
 
     /// <summary>What the model's file reveals about the values that it was trained on.</summary>
-    public IEnumerable<TrainedRange> Ranges { get; init; } = [];
+    public TrainedRanges Ranges { get; init; } = TrainedRanges.None;
 
     /// <inheritdoc cref="IPredictor.IsFloat64"/>
     public bool IsFloat64 { get; init; }

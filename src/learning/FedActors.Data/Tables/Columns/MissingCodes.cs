@@ -39,6 +39,8 @@ internal static class MissingCodes
             + "data.csv.spellings, or list it in data.csv.missing.", words);
     }
 
+    public static bool IsCustomary(double number) => Numbers.Contains(Math.Round(number, 2));
+
     /// <summary>Returns the codes that occur repeatedly and lie far outside the column's other values.</summary>
     public static double[] List(ColumnScan column, ColumnKind kind)
     {
