@@ -81,6 +81,12 @@ public sealed class FaultyClusterTests
         Assert.Equal(3, code);
         Assert.Contains("the label may be reversed at node-1:", errors, StringComparison.Ordinal);
         Assert.DoesNotContain("pressure", errors, StringComparison.Ordinal);
+        string[][] savers = [["results", "--to", "saved"], ["model", "export", "--to", "exported.safetensors"]];
+        Assert.All(savers, command =>
+        {
+            Assert.Equal(3, OperatorCommand.In(kit, [.. command, "--run", "hospitals", "--kit", kit]).Code);
+            Assert.Empty(Directory.GetFiles(kit, "*.safetensors", SearchOption.AllDirectories));
+        });
         Assert.Equal([true, true, true, false], Enumerable.Range(0, 4).Select(site =>
             SiteLog.Read(Path.Combine(cluster.KitOf($"node-{site}"), "state"))
                 .Any(entry => $"{entry.Values}".Contains("update-size"))));

@@ -71,8 +71,10 @@ internal static class ModelExportCommand
 
         using ClusterConnection cluster = KitOptions.Open(parsed);
         using ClusterRun run = cluster.Attach(parsed);
-        KeepWhole(parsed, round, destination, () => run.FetchStatus().Partial);
-        return exporter.Export(run, round);
+        string? cause = ExpectsWhole(parsed, round) && cluster.Site is null ? FindPartialCause(run.FetchStatus()) : null;
+        KeepWhole(parsed, round, destination, () => cause);
+        ExportedModel exported = exporter.Export(run, round);
+        return exported with { Place = exported.Place with { Partial = exported.Place.Partial ?? cause } };
 
         ExportedModel ExportFile(SavedModel model)
         {
@@ -80,6 +82,10 @@ internal static class ModelExportCommand
             return exporter.Export(model);
         }
     }
+
+    /// <summary>The user who has stopped a run, or exports from a running one, knows that it has not finished.</summary>
+    private static string? FindPartialCause(RunStatus run) =>
+        run.Partial ?? (run is { Outcome: RunOutcome.Failed, Committed: > 0 } ? RunFilter.WordFor(run.Outcome) : null);
 
     /// <summary>Refuses to replace a file with a partial model that the user has not asked for.</summary>
     private static void KeepWhole(ParseResult parsed, int? round, string destination, Func<string?> findPartialCause)

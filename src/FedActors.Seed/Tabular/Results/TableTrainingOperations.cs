@@ -29,6 +29,12 @@ internal sealed class TableTrainingOperations : TableOperations, IRunOperations
             return columns is null ? known : ClusterModel.CompleteCard(known, columns.RootElement);
         }
 
+        // A site fetches the final model before its scores can raise a question.
+        if (request is { Round: null, IsFinal: false } && view.Results.Centres(request.Run)?.Summary?.Question is { } question)
+        {
+            return OutgoingModel.Refuse(410, Reasons.RunEnded, $"Run {request.Run} has an open question: {question}");
+        }
+
         return TrainedModelFile.Find(view, request, Describe);
     }
 }

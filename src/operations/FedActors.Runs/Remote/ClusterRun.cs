@@ -234,8 +234,20 @@ internal class ClusterRun(ClusterConnection cluster, string name) : RunHandle
     }
 
     /// <summary>Like <see cref="FindNetwork"/>, for a run that must have a network.</summary>
-    public ModelPlace FetchNetwork(int? round, CancellationToken cancellation) =>
-        cluster.AskPatiently(client => client.ModelAsync(name, round, cancellation), cancellation);
+    /// <exception cref="MalformedInputException">The final model has an open question. Only a stated round overrides it.</exception>
+    public ModelPlace FetchNetwork(int? round, CancellationToken cancellation)
+    {
+        ModelPlace network = cluster.AskPatiently(client => client.ModelAsync(name, round, cancellation), cancellation);
+
+        // A site may not read the others' scores.
+        if (round is null && cluster.Site is null)
+        {
+            WaitForScores(cancellation).Summary?.RequireAnswers(name);
+            cancellation.ThrowIfCancellationRequested();
+        }
+
+        return network;
+    }
 
     private string DescribeScoring() => $"run {name} is waiting for its sites to score the model on their test rows";
 
