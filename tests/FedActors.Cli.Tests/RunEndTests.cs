@@ -38,6 +38,10 @@ public sealed class RunEndTests : IDisposable
         Assert.Equal(1, again.Code);
         Assert.Contains("outdated, because the table of ben has changed", again.Errors, StringComparison.Ordinal);
         Assert.Equal(saved, File.ReadAllText(_directory["trial/results/trial/result.json"]));
+        Serve("up", "trial");
+        Assert.True(SpinWait.SpinUntil(() => Run($"results --run trial {Kit}").Code == 0, TimeSpan.FromMinutes(2)));
+        Assert.Contains("is outdated", Require($"results --run trial {Kit}").Errors, StringComparison.Ordinal);
+        Assert.Contains("alarm: result-outdated: ", Run($"status {Kit}").Output, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -46,10 +50,10 @@ public sealed class RunEndTests : IDisposable
         const string Start = $"start --label ill {Kit}";
         string[] runs = ["one", "two", "three", "four"];
         Init("--no-run");
-        Serve("seed", "seed-1");
+        Serve("seed", "--kit", "trial/kits/seed-1");
         Assert.True(SpinWait.SpinUntil(() => Run($"runs {Kit}").Code == 0, TimeSpan.FromMinutes(2)));
         Array.ForEach(runs, run => Require($"{Start} --model logistic --set run.rounds=2 --set name={run}"));
-        Array.ForEach(Sites, site => Serve("node", site));
+        Array.ForEach(Sites, site => Serve("node", "--kit", $"trial/kits/{site}"));
 
         Assert.All(runs, run => Assert.Equal(
             2, (int?)JsonNode.Parse(Require($"results --run {run} --wait --json {Kit}").Output)!["summary"]!["sites"]));
@@ -67,9 +71,9 @@ public sealed class RunEndTests : IDisposable
     private void Init(string options) =>
         Require($"init --to trial anna=anna.csv ben=ben.csv --port {FreePorts.Take()} {options}");
 
-    private void Serve(string command, string kit)
+    private void Serve(params string[] command)
     {
-        _processes.Add(CliProcess.Start(_directory.Path, command, "--kit", $"trial/kits/{kit}"));
+        _processes.Add(CliProcess.Start(_directory.Path, command));
         _ = _processes[^1].Output.ReadToEndAsync();
     }
 

@@ -19,10 +19,16 @@ internal static class KitOptions
     public static bool NamesSeeds(ParseResult parsed) => parsed.GetValue(Seeds) is { Length: > 0 };
 
     /// <param name="isForNodes">Whether a node's kit is accepted as well as an operator's kit.</param>
-    public static ClusterConnection Open(ParseResult parsed, bool isForNodes = false, string? defaultKit = null) =>
-        ClusterConnection.Open(
-            FindFile(parsed, isForNodes, defaultKit), parsed.GetValue(Seeds) ?? [], isForNodes ? parsed.Settings : null,
-            Terminal.Errors);
+    public static ClusterConnection Open(ParseResult parsed, bool isForNodes = false, string? defaultKit = null)
+    {
+        string file = FindFile(parsed, isForNodes, defaultKit);
+        if (LocalFederation.FindByKitFile(file) is { } federation && OutdatedResult.Find(federation.Root) is { } outdated)
+        {
+            ErrorLine.Warn([$"{outdated.Cause}. {outdated.Remedy}."]);
+        }
+
+        return ClusterConnection.Open(file, parsed.GetValue(Seeds) ?? [], isForNodes ? parsed.Settings : null, Terminal.Errors);
+    }
 
     /// <summary>Returns the records of a node's kit, whose certificate may have expired; null for other kits.</summary>
     public static SiteRecords? FindSite(ParseResult parsed)

@@ -15,9 +15,11 @@ internal sealed class UpResults(
         string anew = $"give the run a new name in {federation.RunFile}, and run: {CommandText.Of("up", federation.Root)}";
         if (_origin.ListChanged(run) is [_, ..] changed)
         {
+            var outdated = new OutdatedResult(run.RunId, changed);
+            outdated.Save(federation.Root);
             string retrain = CommandText.Of("retrain", run.RunId, "--kit", federation.OperatorKit);
-            Report($"the result of run {run.RunId} is outdated, because the table of {string.Join(", ", changed)} has changed "
-                + $"since. To retrain a model while the federation is up: {retrain}\nFor any other result, {anew}", isStaying);
+            Report($"{outdated.Cause}. To retrain a model while the federation is up: {retrain}\nFor any other result, {anew}",
+                isStaying);
             return true;
         }
 
@@ -36,6 +38,7 @@ internal sealed class UpResults(
             else if (run is { IsDeleted: false, Committed: > 0 } and ({ IsFailing: false } or { Partial: not null }))
             {
                 _origin.Record(run);
+                OutdatedResult.Withdraw(federation.Root);
                 Save(run);
                 Array.ForEach(server.Finish(run, scores), line => Print([line]));
                 _comparisons.Show(run.RunId, isStaying);

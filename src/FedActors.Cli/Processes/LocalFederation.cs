@@ -45,6 +45,13 @@ internal sealed record LocalFederation(string Root)
 
     public static string AddressOf(int port) => $"https://127.0.0.1:{port}";
 
+    /// <summary>Returns the federation whose kit has this configuration file; null if the kit is elsewhere.</summary>
+    public static LocalFederation? FindByKitFile(string file)
+    {
+        LocalFederation? found = new FileInfo(file).Directory?.Parent?.Parent is { } root ? new(root.FullName) : null;
+        return found is not null && File.Exists(found.SeedFile) ? found : null;
+    }
+
     public string KitOf(string name) => Path.Combine(Kits, name);
 
     public string NodeFileOf(string site) => Path.Combine(KitOf(site), KitDirectory.ConfigurationFile(PeerRole.Node));

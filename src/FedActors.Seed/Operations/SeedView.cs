@@ -243,8 +243,10 @@ internal sealed class SeedView : ISeedView, IRunResults
         DateTimeOffset now = _time.GetUtcNow();
         IEnumerable<string> findings =
             [.. _kit.Problem is { } problem ? [problem] : Array.Empty<string>(), .. _kit.Warnings(now)];
+        OutdatedResult? outdated = State.LocalNodes is { } local ? OutdatedResult.Find(local.Folder) : null;
         return
         [
+            .. outdated is null ? [] : (Alarm[])[new Alarm.Outdated(outdated)],
             .. findings.Select(finding => new Alarm.Kit(finding)),
             .. Expiries.Warnings(now).Select(finding => new Alarm.Expiry(finding)),
             .. Above?.Alarms(now) ?? [], .. Leader?.Alarms ?? [],

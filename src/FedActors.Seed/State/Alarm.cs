@@ -86,6 +86,17 @@ internal abstract record Alarm
         public override string Next => "edit the run file and restart the seed node";
     }
 
+    public sealed record Outdated(OutdatedResult Result) : Alarm
+    {
+        public override string Event => "result-outdated";
+
+        public override string Cause => Result.Cause;
+
+        public override string Concerns => "Its model, scores and report describe the earlier tables";
+
+        public override string Next => Result.Remedy;
+    }
+
     public sealed record AboveLost(string Address, string Reason, DateTimeOffset Since) : Alarm
     {
         public override string Event => "above-lost";

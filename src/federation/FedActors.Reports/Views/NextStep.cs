@@ -78,6 +78,11 @@ internal abstract record NextStep
             ["model", "export", "--run", run, .. IsPartial ? ["--partial"] : (string[])[], "--to", "model.safetensors"];
     }
 
+    public sealed record Retrain : NextStep
+    {
+        public override IReadOnlyList<string> ListArguments(string run) => ["retrain", run];
+    }
+
     public sealed record StartNextRun : NextStep
     {
         public override IReadOnlyList<string> ListArguments(string run) => ["start", "FILE.conf"];
