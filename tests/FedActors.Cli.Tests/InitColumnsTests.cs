@@ -157,6 +157,67 @@ public sealed class InitColumnsTests : IDisposable
     }
 
     [Theory]
+    [InlineData("--analysis glm --family binomial --formula died~age+days")]
+    [InlineData("--label died --model logistic --epsilon 8 --set person-privacy.numbers=[age,days] "
+        + "--set person-privacy.levels.died=[no,yes]")]
+    public void One_refusal_asks_about_a_code_and_a_unit_and_its_answers_settle_both(string job)
+    {
+        int row = 0;
+        Write("north", change: cells => cells[2] = ++row % 30 == 0 ? "-999" : cells[2]);
+        Write("east", change: cells => cells[1] = $"{12 * int.Parse(cells[1], CultureInfo.InvariantCulture)}");
+
+        string asked = Try(FormatInit(job)).Errors;
+
+        Assert.Contains("init has 2 questions", asked);
+        string missing = Regex.Match(asked, "--set '(data.csv.missing.*)'").Groups[1].Value;
+        string conversion = Regex.Match(asked, "--set-at '(east:.*)'").Groups[1].Value.Replace("FACTOR", "12");
+        CliOutcome answered =
+            CliProcess.Run(_directory.Path, [.. FormatInit(job).Split(' '), "--set", missing, "--set-at", conversion]);
+        Assert.True(answered.Code == 0, answered.Errors);
+        Assert.Equal([false, false, true],
+            Sites.Select(site => File.ReadAllText(_directory[$"study/kits/{site}/node.conf"]).Contains("/ 12")));
+    }
+
+    [Theory]
+    [InlineData("west:data.csv.dates=day-first", "no argument west=FILE")]
+    [InlineData("data.csv.dates=day-first", "expected SITE:path=value")]
+    [InlineData("east:run.rounds=3", "run.rounds is no setting of one site")]
+    public void A_setting_for_one_site_needs_that_site_and_a_setting_of_a_node(string value, string problem) =>
+        Assert.Contains(problem, Try(FormatInit($"{Trees} --set-at {value}")).Errors);
+
+    [Fact]
+    public void A_private_run_with_declared_columns_asks_about_a_doubled_table()
+    {
+        const string Job = "--label died --model logistic --epsilon 8 --set person-privacy.numbers=[age,days] "
+            + "--set person-privacy.levels.died=[no,yes]";
+        int row = 0;
+        Write("east", change: cells => (cells[0], cells[2]) = ("", $"{1 + (++row / 150.0)}"));
+        File.AppendAllLines(_directory["east.csv"], File.ReadAllLines(_directory["east.csv"])[1..]);
+
+        Assert.Contains("many rows of east are duplicates", Try(FormatInit(Job)).Errors);
+        Init($"{Job} --set-at east:data.csv.confirmed-copies=true");
+    }
+
+    [Theory]
+    [InlineData(Trees, 4, true)]
+    [InlineData(Linear, 4, true)]
+    [InlineData(Trees, 1, false)]
+    public void A_class_that_is_rare_at_each_site_is_kept_if_all_together_have_enough_of_it(string model, int each, bool isKept)
+    {
+        foreach (string site in Sites)
+        {
+            int row = 0;
+            Write(site, change: cells => cells[5] = ++row <= each ? "moved" : cells[5]);
+        }
+
+        Init(model);
+        Run("simulate study --out first");
+
+        Assert.Equal(isKept, File.ReadAllText(_directory["study/run.conf"]).Contains("moved"));
+        Assert.Equal(isKept, SavedModel.Open(_directory["first/model.safetensors"]).Card.Schema!.Label.Classes.Contains("moved"));
+    }
+
+    [Theory]
     [InlineData(Trees, "north")]
     [InlineData(Linear, "east")]
     public void A_reversed_label_is_asked_about_before_any_run(string model, string site)

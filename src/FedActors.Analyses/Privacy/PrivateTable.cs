@@ -30,6 +30,9 @@ internal sealed record PrivateTable(IReadOnlyList<double[][]> People)
     /// <summary>Whether <see cref="Note"/> warns of misread cells or copied rows. This must not leave the site.</summary>
     public bool HasDoubts { get; init; }
 
+    /// <summary>Whether the table looks appended twice. This must not leave the site.</summary>
+    public bool HasCopies { get; private init; }
+
     /// <summary>What one of <see cref="People"/> is in the site's table.</summary>
     public UnitCounts Counts { get; init; } = UnitCounts.Examples;
 
@@ -117,7 +120,7 @@ internal sealed record PrivateTable(IReadOnlyList<double[][]> People)
             Lines = [.. people.Values.Select(person => person.Line)], Note = string.Join("; ", notes.OfType<string>()),
             HasDoubts = hasCopies || unread.Any(count => count > 0) || cells.Any(cell => cell.HasOtherDecimal), Draws = draws,
             Offered = [.. table.Profile.Columns.Select(column => column.Name).Except(table.Options.Ignored)],
-            UnknownIgnored = IgnoredColumns.ListUnknown(table), MissingWords = table.Options.MissingWords,
+            UnknownIgnored = IgnoredColumns.ListUnknown(table), MissingWords = table.Options.MissingWords, HasCopies = hasCopies,
         };
     }
 

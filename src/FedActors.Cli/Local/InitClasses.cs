@@ -1,6 +1,6 @@
 namespace FedActors.Cli.Local;
 
-/// <summary>Notices classes that the seed node would take for misspellings, and declares them if they are distinct.</summary>
+/// <summary>Declares classes on which the sites alone could not agree, because they seem misspelt or are rare.</summary>
 internal static class InitClasses
 {
     public static Option<bool> Distinct { get; } = Options.Flag("--distinct-classes", "Confirm that classes with different names "
@@ -30,8 +30,60 @@ internal static class InitClasses
                 + "declare them, or map their names with --set 'SETTING=VALUE'.");
         }
 
-        plan.Add($"data.schema={{ label = {HoconText.Quoted(label.Name)}, "
-            + $"classes = [{string.Join(", ", label.Classes.Select(HoconText.Quoted))}] }}");
+        Declare(plan, label.Name, label.Classes);
+    }
+
+    /// <summary>
+    /// Keeps a class that is too rare for any site to name, if several files have it and together reach every site's threshold.
+    /// Returns whether it has declared the classes.
+    /// </summary>
+    public static bool KeepRare(InitPlan plan, InitTable?[] bySite)
+    {
+        if (bySite.Contains(null) || FindOpenLabel(plan.Run) is not { } label)
+        {
+            return false;
+        }
+
+        InitTable[] tables = bySite!;
+        HashSet<string> named = [.. tables.SelectMany(table => table.Disclosed)
+            .Where(column => DataRequest.Names([label], column.Name))
+            .SelectMany(column => column.Words ?? []).Select(CategoryKey.Of)];
+        ILookup<string, CategoryCount> classes =
+            tables.SelectMany(table => table.Classes).ToLookup(each => CategoryKey.Of(each.Value));
+        var rare = classes.Where(same => !named.Contains(same.Key)).ToArray();
+        int cellMin = plan.Sites.Select(site => plan.NodeOf(site).Rules.CellMin).DefaultIfEmpty().Max();
+
+        // Sites spell yes and no in many ways, and agree on them without a list. A list must have every class.
+        bool CanList(IGrouping<string, CategoryCount> same) =>
+            same.Count() > 1 && same.Sum(each => each.Count) >= cellMin && Wording.YesOrNo(same.First().Value) is null;
+        if (rare is [] || named.Count < 2 || !rare.All(CanList))
+        {
+            return false;
+        }
+
+        Declare(plan, label, [.. classes.Select(same => same.MaxBy(each => each.Count)!.Value).Order(StringComparer.Ordinal)]);
+        return true;
+    }
+
+    /// <summary>Returns the label of a new model whose classes nobody has listed; otherwise null.</summary>
+    private static string? FindOpenLabel(FederationOptions run) => (run, run.Data.RequestForSites.Label) switch
+    {
+        ({ Model.From: not null } or { Data.Schema: not null }, _) => null,
+        (StudyOptions { Plan.TrainsModel: true } study, { } label) when StudyNeeds.For(study.Plan.Levels, label) is null => label,
+        (TrainingOptions { SitesAgreeOnColumns: true }, var label) => label,
+        _ => null,
+    };
+
+    private static void Declare(InitPlan plan, string label, IReadOnlyList<string> classes)
+    {
+        string name = HoconText.Quoted(label), list = $"[{string.Join(", ", classes.Select(HoconText.Quoted))}]";
+        if (plan.Run is StudyOptions)
+        {
+            plan.Add($"model.trees.levels.{name}={list}");
+            return;
+        }
+
+        plan.Add($"data.schema={{ label = {name}, classes = {list} }}");
         plan.Add("data.open-classes=true");
     }
 

@@ -71,6 +71,36 @@ internal sealed class InitColumns
         return questions;
     }
 
+    /// <summary>Returns the questions about a private run's numbers. It has fixed rules for cells that it cannot read.</summary>
+    public InitQuestions AskAboutDeclared()
+    {
+        var questions = new InitQuestions();
+        questions.AskAboutCells(
+            from file in _files
+            from column in file.Selected.Columns
+            where column.HasOpenMeaning && IsPublicNumber(column.Name)
+            select (file.Site.File!, column));
+        return questions;
+    }
+
+    /// <summary>Adds the questions about the units of the columns whose cells are clear.</summary>
+    public void AskAboutUnits(InitQuestions questions)
+    {
+        // A forecast is relative to its series' own level.
+        bool IsCompared(string name) => _run.PersonPrivacy is null
+            ? IsRead(name) && !(_needs?.HorizonUnit is not null && IsNamedBy(Request.Label, name))
+            : IsPublicNumber(name);
+        string[] clear = [.. Kinds.Entries.Select(entry => entry.Name)
+            .Where(name => IsCompared(name) && !DataRequest.Names(questions.Columns, name))];
+        Finding[] found =
+            UnitCheck.Find(_files.Select(file => (file.Site.Name, Describe(file, file.Selected).ListMagnitudes())), clear);
+        IEnumerable<Confirmation> given =
+            from file in _files
+            from answer in file.Options.ListConfirmations() ?? []
+            select answer with { Site = file.Site.Name };
+        questions.AskAbout(Finding.DropAnswered(found, [.. given]), IsRequired);
+    }
+
     /// <summary>Whether the run's settings name the column, so that it cannot be left out.</summary>
     public bool IsRequired(string name) => IsNamedBy(Request.Label, name) || IsTime(name)
         || DataRequest.Names([.. Request.Columns, .. _needs?.Columns ?? [], .. _needs?.OptionalColumns ?? []], name)

@@ -40,13 +40,14 @@ internal static class InitCommand
             "fedactors init --to hospitals --host seed.example.org north south")
         {
             sites, to, host, JobOptions.Chosen, JobOptions.Protection, InitPrivacy.Confirm, InitClasses.Distinct,
-            noRun, set, port, KitCommands.Days, Options.Verbose,
+            noRun, set, InitSiteSettings.Option, port, KitCommands.Days, Options.Verbose,
         }.Does(parsed => Session.Interruptible(stop =>
         {
             stop.SayGoodbye = () => Console.Error.WriteLine("fedactors: stopped; the federation was not created.");
             var federation = new LocalFederation(parsed.GetValue(to)!);
             RequireEmpty(federation.Root);
-            IReadOnlyList<InitSite> named = InitSite.ParseAll(parsed.GetValue(sites)!);
+            IReadOnlyList<InitSite> named =
+                InitSiteSettings.Apply(InitSite.ParseAll(parsed.GetValue(sites)!), parsed.GetValue(InitSiteSettings.Option)!);
             TimeSpan lifetime = ProvisionCommand.Days(parsed.GetValue(KitCommands.Days), IssueOrder.DefaultLifetime);
             if (parsed.GetValue(host) is not null && parsed.GetValue(noRun) && JobOptions.FindFirstGiven(parsed) is { } idle)
             {
@@ -141,10 +142,17 @@ internal static class InitCommand
             plan.ReadBy(columns.Kinds);
         }
 
-        InitQuestions questions = plan.Run.PersonPrivacy is null ? columns.Ask() : new();
-        if (evidence.Ask(questions).Exist)
+        InitQuestions questions = evidence.Ask(plan.Run.PersonPrivacy is null ? columns.Ask() : columns.AskAboutDeclared());
+        if (plan.Run.PersonPrivacy is not null || questions.Columns.Any(columns.IsRequired))
         {
-            questions.RequireNone(questions.Columns.Any(columns.IsRequired) ? null : CheckWithout(plan, questions.Columns));
+            // The run's own comparison of the sites is impossible, so the files' magnitudes stand in for it.
+            columns.AskAboutUnits(questions);
+            questions.RequireNone();
+        }
+
+        if (questions.Exist)
+        {
+            questions.RequireNone(CheckWithout(plan, questions.Columns));
         }
 
         (long?[] Rows, Schema? Schema, InitTable[] Tables) result = Check(plan, hasDistinctClasses);
@@ -181,6 +189,11 @@ internal static class InitCommand
         InitTable?[] ReadTables() => plan.HasImages ? [] : [.. plan.Sites.Select(site => InitTables.Check(plan, site))];
         InitTable?[] bySite = ReadTables();
         if (plan.DraftTimeColumn(bySite))
+        {
+            bySite = ReadTables();
+        }
+
+        if (InitClasses.KeepRare(plan, bySite))
         {
             bySite = ReadTables();
         }

@@ -41,7 +41,8 @@ internal static class InitPrivacy
         ];
         return (
             job with { Overrides = job.Overrides with { Settings = [.. defaults, .. job.Overrides.Settings] } },
-            [.. sites.Select(site => site with { Settings = found.Formats.GetValueOrDefault(site.Name, []) })]);
+            [.. sites.Select(site =>
+                site with { Settings = [.. found.Formats.GetValueOrDefault(site.Name, []), .. site.Settings] })]);
     }
 
     /// <summary>Reads the sites' data as their nodes will, and returns the number of rows that each will use.</summary>
@@ -49,14 +50,16 @@ internal static class InitPrivacy
     public static long?[] Check(InitPlan plan, PrivateStudy study)
     {
         (var rows, long people) = (new long?[plan.Sites.Count], 0);
-        List<string> doubts = [];
+        List<string> doubts = [], doubled = [];
         foreach ((int number, InitSite site) in plan.Sites.Index().Where(each => each.Item.File is not null))
         {
             PrivateTable table = study.ReadSite(plan.NodeOf(site).Federation.Data);
             doubts.AddRange(table.HasDoubts ? [$"{site.File}: {table.Note}."] : []);
+            doubled.AddRange(table.HasCopies ? [site.Name] : []);
             (rows[number], people) = (table.People.Sum(person => person.Length), people + table.People.Count);
         }
 
+        InitQuestions.RequireNoneIn(Finding.CopiedRows.Find(doubled));
         ErrorLine.Warn(doubts is [] ? [] : [string.Join(' ', doubts)]);
         if (plan.HasRun && rows.All(count => count is not null) && !study.Plan.CountsPeople)
         {

@@ -3,6 +3,8 @@ namespace FedActors.Cli.Local;
 /// <summary>Collects what <c>init</c> cannot know about the sites' columns, so that one refusal asks all of it.</summary>
 internal sealed class InitQuestions
 {
+    private const string IfRight = "if the data are right";
+
     private readonly List<Question> _open = [];
 
     public bool Exist => _open is not [];
@@ -67,14 +69,22 @@ internal sealed class InitQuestions
     public static void RequireNoneIn(IEnumerable<Finding> findings)
     {
         var questions = new InitQuestions();
-        foreach (Finding.Question each in findings.OfType<Finding.Question>())
+        questions.AskAbout([.. findings], isRequired: _ => false);
+        questions.RequireNone();
+    }
+
+    /// <summary>Asks the questions among the findings. Columns that differ alike at the same sites share one.</summary>
+    /// <param name="isRequired">Whether a column cannot be left out.</param>
+    public void AskAbout(Finding[] findings, Func<string, bool> isRequired)
+    {
+        foreach (var alike in findings.OfType<Finding.OtherUnits>().GroupBy(each => (string.Join(',', each.Sites), each.IsLarger)))
         {
-            string[] columns = each is Finding.OtherUnits { IsLabel: false } units ? [units.Column] : [];
-            Answer confirm = new("if the data are right", [each.WriteAnswer()]);
-            questions._open.Add(new(columns, each.Explain(), columns is [] ? [confirm] : [confirm, LeaveOut(columns)]));
+            bool canLeaveOut = alike.All(each => !each.IsLabel && !isRequired(each.Column));
+            AskAboutUnits([.. alike], canLeaveOut);
         }
 
-        questions.RequireNone();
+        _open.AddRange(findings.OfType<Finding.Question>().Where(each => each is not Finding.OtherUnits)
+            .Select(each => new Question([], each.Explain(), [new(IfRight, [each.WriteAnswer()])])));
     }
 
     public void AddAll(InitQuestions more) => _open.AddRange(more._open);
@@ -90,11 +100,29 @@ internal sealed class InitQuestions
 
         Question[] all = other is null ? [.. _open] : [.. _open, new([], other, [])];
         IEnumerable<string> lines = all.SelectMany((question, number) => question.Answers
-            .Select(answer => $"     {SafeText.Line(answer.Condition)}: {CommandText.FormatSettings(answer.Settings)}")
+            .Select(answer => $"     {SafeText.Line(answer.Condition)}: {answer.Options}")
             .Prepend($"  {number + 1}. {SafeText.Line(question.Text)}"));
         throw new UnansweredException(this, $"{command} has {Figures.Count(all.Length, "question")}. Add "
             + $"{(all.Length == 1 ? "an answer" : "one answer to each")} to the command, or correct the files.\n"
             + string.Join('\n', lines));
+    }
+
+    private void AskAboutUnits(Finding.OtherUnits[] alike, bool canLeaveOut)
+    {
+        Finding.OtherUnits first = alike[0];
+        string[] columns = Array.ConvertAll(alike, each => each.Column);
+        string also = alike is [_] ? "" : $" The same holds for {Quote.List(columns[1..])}.";
+        IEnumerable<string> conversions =
+            from site in first.Sites
+            from column in columns
+            let expression = $"`{column}` {(first.IsLarger ? '/' : '*')} FACTOR"
+            select InitSiteSettings.Format(site, $"data.derive.{HoconText.Quoted(column)}={HoconText.Quoted(expression)}");
+        Answer[] answers =
+        [
+            new("to convert the values, state the factor in", string.Join(' ', conversions)),
+            new(IfRight, [.. alike.Select(each => each.WriteAnswer())]),
+        ];
+        _open.Add(new(columns, first.Explain() + also, canLeaveOut ? [.. answers, LeaveOut(columns)] : answers));
     }
 
     private static IEnumerable<Answer> ListAnswers(ColumnProfile column, string[] words)
@@ -140,6 +168,12 @@ internal sealed class InitQuestions
 
     private sealed record Question(string[] Columns, string Text, Answer[] Answers);
 
-    /// <param name="Settings">Values of <c>--set</c>. They append to lists, so that several answers can be combined.</param>
-    private sealed record Answer(string Condition, string[] Settings);
+    private sealed record Answer(string Condition, string Options)
+    {
+        /// <param name="settings">Values of <c>--set</c>. They append to lists, so that several answers can be combined.</param>
+        public Answer(string condition, string[] settings)
+            : this(condition, CommandText.FormatSettings(settings))
+        {
+        }
+    }
 }

@@ -11,6 +11,9 @@ internal sealed record InitTable(long Rows, SiteTable Description, ColumnProfile
     /// <summary>The column of dates by which the rows are a series, if test rows are random; otherwise null.</summary>
     public string? SeriesDates { get; private init; }
 
+    /// <summary>The label's classes with their rows, even if the site may not name them; empty for a number.</summary>
+    public IReadOnlyList<CategoryCount> Classes { get; private init; } = [];
+
     public LabelTrends? Trends { get; init; }
 
     /// <summary>Null unless the run is a forecast.</summary>
@@ -36,8 +39,11 @@ internal sealed record InitTable(long Rows, SiteTable Description, ColumnProfile
         bool hasDates = read is { SeriesColumn: { } series, People.Repeat: false }
             && read.Table.Profile.Find(series) is { Kind: ColumnKind.Date, Missing: 0 }
             && !DataRequest.Names(read.Table.Options.Ignored, series);
+        ColumnProfile? label =
+            read.Table.Options is { Label: { } name, IsRegression: false } ? read.Table.Profile.Find(name) : null;
         return new(rows, description, skipped, lists)
         {
+            Classes = label?.Categories ?? [],
             Predictors = read.Warnings.Predictors, SeriesDates = hasDates ? read.SeriesColumn : null,
         };
     }

@@ -52,7 +52,7 @@ internal static class CommandText
         return isBundled ? argument[AppContext.BaseDirectory.Length..] : argument;
     }
 
-    private static string Quote(string argument) =>
+    public static string Quote(string argument) =>
         argument.Length > 0 && argument.All(c => char.IsAsciiLetterOrDigit(c) || "-_=+./,:@%".Contains(c))
             ? argument
             : $"'{argument.Replace("'", "'\\''")}'";
