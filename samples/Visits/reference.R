@@ -51,6 +51,9 @@ results <- lapply(FUN = result, alist(
   `cox-start-stop` = coxph(Surv(start, stop, event) ~ age + ward + strata(site), d),
   `cox-cluster` = coxph(Surv(start, stop, event) ~ age + ward + cluster(id) + strata(site), d),
   `aalen-johansen` = survfit(Surv(time, cause) ~ sex, d),
-  `kaplan-meier` = survfit(Surv(start, stop, event) ~ sex, d)))
+  `kaplan-meier` = survfit(Surv(start, stop, event) ~ sex, d),
+  `kaplan-meier-cluster` = survfit(Surv(time, event) ~ ward, d, cluster = id, robust = TRUE),
+  `start-stop-cluster` = survfit(Surv(start, stop, event) ~ sex, d, cluster = id, robust = TRUE),
+  `aalen-johansen-cluster` = survfit(Surv(time, cause) ~ sex, d, cluster = id, robust = TRUE)))
 lines <- sprintf('"%s":%s', names(results), sapply(results, jsonlite::toJSON, auto_unbox = TRUE, digits = I(12)))
 writeLines(c('{"results":{', paste(lines, collapse = ",\n"), "}}"), "reference.json")

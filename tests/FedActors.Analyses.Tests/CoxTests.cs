@@ -102,6 +102,15 @@ public sealed class CoxTests
     }
 
     [Fact]
+    public void A_fit_that_separation_keeps_from_converging_tests_no_term()
+    {
+        AnalysisResult result = Fit(SmallTrial.Rows(("time", i => i), ("order", i => i * i)), "order + arm", []);
+
+        Assert.Contains(result.Warnings!, warning => warning.Contains("not converged", StringComparison.Ordinal));
+        Assert.All(result.Terms!, term => Assert.Null(term.PValue));
+    }
+
+    [Fact]
     public void The_result_says_if_the_sites_divide_a_stratum()
     {
         AnalysisSettings settings = Settings("age + strata(site)");

@@ -43,7 +43,8 @@ internal static class FormulaBench
         report.Ours($"{name}, {rows:#,0} rows", large.Seconds, "s");
         report.Ours($"{name}: time for ten times the rows", large.Seconds / small.Seconds, "times", atMost: 11);
         report.Ours($"{name}: allocated memory for ten times the rows", large.Bytes / small.Bytes, "times", atMost: 11);
-        if (RunR(call, Draw(rows)) is not [var seconds, .. var estimates])
+        string timed = $"c(sum(system.time(m <- {call})[1:2]), coef(m))";
+        if (PeerFit.RunR(Names, Draw(rows), "splines", timed) is not [var seconds, .. var estimates])
         {
             report.Peer(name, null, "s", "Rscript with the package survival is not on the PATH");
             return;
@@ -80,14 +81,6 @@ internal static class FormulaBench
         AnalysisResult result = LocalComputation.Run(method.Create(settings, study), sites);
         return new((Environment.CpuUsage.TotalTime - begin).TotalSeconds, GC.GetTotalAllocatedBytes() - allocated, result);
     }
-
-    private static double[]? RunR(string call, SiteData[] sites) =>
-        PeerFit.Run(Names, sites, path => PythonPeer.RunProgram("Rscript",
-    [
-        "-e", "library(survival); library(splines); a <- commandArgs(TRUE); values <- readBin(a[1], 0, file.size(a[1]) / 8)",
-        "-e", "d <- setNames(data.frame(matrix(values, ncol = length(a) - 1)), a[-1])",
-        "-e", $"cat(sprintf('%.17g', c(sum(system.time(m <- {call})[1:2]), coef(m))))", path, .. Names,
-    ]));
 
     private sealed record Measured(double Seconds, double Bytes, AnalysisResult Result);
 }

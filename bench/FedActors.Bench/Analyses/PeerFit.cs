@@ -2,6 +2,7 @@ using System.ComponentModel;
 using System.Globalization;
 using System.Runtime.InteropServices;
 using FedActors.Analyses.Primitive;
+using FedActors.Bench.Harness;
 
 namespace FedActors.Bench.Analyses;
 
@@ -33,4 +34,14 @@ internal static class PeerFit
             File.Delete(path);
         }
     }
+
+    /// <summary>Returns the numbers that an expression gives in R, where the rows are <c>d</c>; null if R fails.</summary>
+    /// <param name="package">The package that the expression needs besides survival.</param>
+    public static double[]? RunR(string[] names, SiteData[] sites, string package, string expression) =>
+        Run(names, sites, path => PythonPeer.RunProgram("Rscript",
+        [
+            "-e", $"library(survival); library({package}); a <- commandArgs(TRUE)",
+            "-e", "d <- setNames(data.frame(matrix(readBin(a[1], 0, file.size(a[1]) / 8), ncol = length(a) - 1)), a[-1])",
+            "-e", $"cat(sprintf('%.17g', {expression}))", path, .. names,
+        ]));
 }

@@ -222,6 +222,8 @@ internal static class Catalogue
             TableLimitsBench.ZeroBytes, TableLimitsBench.ZeroRows, TableLimitsBench.FirstLine, TableLimitsBench.LaterLine, TableLimitsBench.ManyFields),
         new("analyses", "logistic, spline and Cox models on a million rows, compared with statsmodels and R",
             GlmBench.Run, FormulaBench.Spline, FormulaBench.StartStop),
+        new("analyses-placebos", "false effects and missed intervals with repeated people or overdispersed counts",
+            PlaceboBench.Regressions, PlaceboBench.Curves, PlaceboBench.Validation),
         new("trees-scores", "test scores of boosted trees, compared with XGBoost and LightGBM", TreeScoreBench.Scores),
         new("trees-agreement", "probabilities compared with XGBoost's for the same bin edges", TreeScoreBench.Agreement),
         new("trees-one-thread", "time, memory and scaling of training on a million rows", TreeSpeedBench.OneThread),

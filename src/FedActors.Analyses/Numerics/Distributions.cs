@@ -19,6 +19,10 @@ internal static class Distributions
     /// <summary>Returns the quantile of Student's t distribution for a two-sided 95 % confidence interval.</summary>
     public static double Student95(double degreesOfFreedom) => StudentT.InvCDF(0, 1, degreesOfFreedom, 0.975);
 
+    public static double FisherUpper(double f, double numeratorFreedom, double denominatorFreedom) =>
+        SpecialFunctions.BetaRegularized(
+            denominatorFreedom / 2, numeratorFreedom / 2, denominatorFreedom / (denominatorFreedom + (numeratorFreedom * f)));
+
     public static double ChiSquaredUpper(double statistic, double degreesOfFreedom) =>
         SpecialFunctions.GammaUpperRegularized(degreesOfFreedom / 2, statistic / 2);
 }

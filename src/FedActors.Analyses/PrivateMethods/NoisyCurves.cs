@@ -22,6 +22,7 @@ internal sealed class NoisyCurves : SingleRelease
         var formula = Formula.Parse(settings.Text("formula"), isSurvival: true);
         Refuse(formula.Start is not null || settings.Has("start-time"), "a start time");
         Refuse(formula.Strata.Count > 0, "strata()");
+        Refuse(Clusters.ReadChoice(settings, formula) == StandardErrors.Robust, "robust");
         Refuse(settings.Has("censored"), "the setting \"censored\"");
         Refuse(settings.Text("interval", "log") != "log", "interval = log-log");
         _frame = new ModelFrame(formula, study, OutcomeKind.Binary, settings.Has("event") ? settings.Text("event") : null);

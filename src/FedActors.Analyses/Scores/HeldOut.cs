@@ -70,6 +70,18 @@ internal sealed record HeldOut(PredictionTarget Target, double[] Values, double[
         [.. rows.Select(row => Outcomes[row])], Times.Length == 0 ? [] : [.. rows.Select(row => Times[row])],
         [.. rows.Select(row => Folds[row])]) { HasGaps = true, People = People.Subset(rows) };
 
+    public double[] SumByPerson(Func<int, double> valueOf)
+    {
+        People people = People;
+        var totals = new double[people.All];
+        for (int row = 0; row < Rows; row++)
+        {
+            totals[people[row]] += valueOf(row);
+        }
+
+        return totals;
+    }
+
     /// <summary>The predicted probability of a class.</summary>
     public double Probability(int row, int label) =>
         Target.Classes > 0 ? Values[(row * Target.Classes) + label] : label == 1 ? Values[row] : 1 - Values[row];

@@ -56,7 +56,10 @@ internal sealed class HeldOutScoring(PredictionTarget target, Study study, Func<
     /// </summary>
     public bool PoolsSmallSites { get; init; }
 
-    private bool CountsUnits => study.Uses(Capability.UnitCounts) && target.Kind != PredictionKind.Risk;
+    /// <summary>Whether the rows are those of folds. No site announces their groups, so the scoring looks for them.</summary>
+    public bool IsOfFolds { get; init; }
+
+    private bool CountsUnits => (IsOfFolds || study.Uses(Capability.UnitCounts)) && target.Kind != PredictionKind.Risk;
 
     private int PresentCount => study.Cohort?.Count ?? study.Sites.Count;
 
@@ -211,10 +214,18 @@ internal sealed class HeldOutScoring(PredictionTarget target, Study study, Func<
                 : $"The AUC is computed from bins, and is within {ScoreIntervals.Text(error)} of its exact value.");
         }
 
+        if (IsOfFolds && state.Units is not null)
+        {
+            notes.Add("People have several rows (data.csv.group), so the intervals are widened by the design effect of the "
+                + "losses. That does not apply to calibration, R2 and the sites' own scores, which therefore have no intervals.");
+        }
+
         HeldOutScores[] own = state.Units is null ? sites.Own : Array.ConvertAll(sites.Own, WithoutIntervals);
         return Result(result with
         {
             All = state.Units is { } units ? Widen(result.All, units) : result.All,
+            Calibration = state.Units is null ? result.Calibration
+                : result.Calibration?.Select(point => point with { Observed = new(point.Observed.Estimate) }).ToArray(),
             Sites = ScoresBySite.Protected(own, result.All, sites.Unlisted, study.RowsMin),
             AucErrorMax = isCoarse ? null : result.AucErrorMax,
             Notes = notes.Count == 0 ? null : notes,

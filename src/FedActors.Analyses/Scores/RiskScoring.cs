@@ -7,7 +7,8 @@ namespace FedActors.Analyses.Scores;
 internal sealed record RiskScoringState(HeldOutScores? Result);
 
 /// <summary>
-/// Harrell's concordance of held-out risks, with the infinitesimal jackknife variance of R's <c>concordance</c>.
+/// Harrell's concordance of held-out risks, with the infinitesimal jackknife variance of R's <c>concordance</c>, clustered by
+/// person.
 /// </summary>
 /// <param name="cellMin">The disclosure threshold for published values.</param>
 internal sealed class RiskScoring(int cellMin, Func<ISiteData, HeldOut> heldOut) : IComputation<RiskScoringState, string>
@@ -27,7 +28,8 @@ internal sealed class RiskScoring(int cellMin, Func<ISiteData, HeldOut> heldOut)
         (sum.Integers("rows")[0], sum.Integers("events")[0]) = (rows.Rows, rows.ClassSizes.Sum());
         PairCounts pairs = rows.Pairs();
         Span<double> sums = sum.Values("pairs");
-        foreach ((double concordant, double comparable) in pairs.Concordant.Zip(pairs.Comparable))
+        foreach ((double concordant, double comparable) in
+            rows.SumByPerson(row => pairs.Concordant[row]).Zip(rows.SumByPerson(row => pairs.Comparable[row])))
         {
             sums[0] += concordant;
             sums[1] += comparable;

@@ -40,18 +40,19 @@ internal sealed record UnitTotals(long? Groups, double Units, double DesignEffec
     public static void Answer(HeldOut rows, SumWriter sum)
     {
         Span<double> sums = sum.Values(Sums);
-        int[][] groups = [.. Enumerable.Range(0, rows.Rows).GroupBy(row => rows.People[row]).Select(group => group.ToArray())];
+        double[] sizes = rows.SumByPerson(_ => 1);
         sums[(int)Size.Rows] = rows.Rows;
-        sums[(int)Size.Groups] = groups.Length;
-        sums[(int)Size.NN] = groups.Sum(group => (double)group.Length * group.Length);
+        sums[(int)Size.Groups] = sizes.Length;
+        sums[(int)Size.NN] = PackedMatrix.Dot(sizes, sizes);
         for (int loss = 0; loss < 2; loss++)
         {
             double[] values = [.. Enumerable.Range(0, rows.Rows).Select(row => Measure(rows, row, loss))];
+            double[] totals = rows.SumByPerson(row => values[row]);
             Span<double> own = sums[((int)Size.Length + (loss * (int)Sum.Length))..];
             own[(int)Sum.L] = values.Sum();
             own[(int)Sum.LL] = values.Sum(value => value * value);
-            own[(int)Sum.TT] = groups.Sum(group => Math.Pow(group.Sum(row => values[row]), 2));
-            own[(int)Sum.TN] = groups.Sum(group => group.Sum(row => values[row]) * group.Length);
+            own[(int)Sum.TT] = totals.Sum(total => Math.Pow(total, 2));
+            own[(int)Sum.TN] = PackedMatrix.Dot(totals, sizes);
         }
 
         if (rows.Order is { } times)

@@ -84,12 +84,6 @@ internal sealed class CrossValidation(ValidatedModel model, FoldScheme scheme)
 
         ValidationResult result = Scorer([]).Finish(scoring.Scores).Validation![0];
         List<string> notes = [.. scoring.Notes, .. result.Notes ?? []];
-        if (state.Check!.SplitsGroups)
-        {
-            notes.Add("Rows of the same group (data.csv.group) fall into different predefined folds, so the scores may be too "
-                + "optimistic.");
-        }
-
         return HeldOutScoring.Result(result with { Scheme = scheme.Name, Notes = notes.Count == 0 ? null : notes });
     }
 
@@ -97,7 +91,7 @@ internal sealed class CrossValidation(ValidatedModel model, FoldScheme scheme)
     {
         string key = string.Join('\n', models.Select(each => each?.GetRawText()));
         return new(model.Target, model.Study, data =>
-            data.Cached((scheme.Assign, key), () => model.Predict(scheme, models, data)));
+            data.Cached((scheme.Assign, key), () => model.Predict(scheme, models, data))) { IsOfFolds = true };
     }
 
     private IEnumerable<string> NotesOf(AnalysisResult[] fits) => fits

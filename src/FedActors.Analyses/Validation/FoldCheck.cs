@@ -7,8 +7,7 @@ namespace FedActors.Analyses.Validation;
 /// sums of the held-out rows, so those rows must satisfy the disclosure threshold.
 /// </summary>
 /// <param name="Obstacle">Why the model cannot be validated; null if it can.</param>
-/// <param name="SplitsGroups">Whether user-supplied folds split the rows of a group.</param>
-internal sealed record FoldCheck(string? Obstacle, bool SplitsGroups)
+internal sealed record FoldCheck(string? Obstacle)
 {
     private const string SmallCells = "small cells", SingleFold = "single fold";
 
@@ -68,7 +67,9 @@ internal sealed record FoldCheck(string? Obstacle, bool SplitsGroups)
             ? $"a fold has fewer than {study.CellMin} {study.Unit} (node.policy.cell-min). Use fewer folds"
             : rows.Count(size => size > 0) < 2 ? "all rows are in one fold. Check data.csv.group and validation.fold-column"
             : null;
-        return new(obstacle, total.Integers("split groups")[0] > 0);
+        const string SplitGroups = "validation.fold-column puts rows of one person (data.csv.group) into different folds, so the "
+            + "scores would be too optimistic. Give each person one fold, or set validation.folds instead";
+        return new(obstacle ?? (total.Integers("split groups")[0] > 0 ? SplitGroups : null));
     }
 
     private static IEnumerable<StudyColumn> ColumnsOf(Study study, AnalysisNeeds needs) => needs.Columns.Select(study.Column)

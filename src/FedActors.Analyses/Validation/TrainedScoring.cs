@@ -16,7 +16,7 @@ internal sealed class TrainedScoring(PredictionTarget target, Study study, FoldM
     private const string Basis = "The folds contain only training rows, not test rows.";
 
     private readonly HeldOutScoring _scoring = new(target, study, _ => throw new InvariantBrokenException(
-        "Scoring tried to read rows on the seed node, but only sites hold rows."));
+        "Scoring tried to read rows on the seed node, but only sites hold rows.")) { IsOfFolds = true };
 
     /// <summary>Runs the scoring for sites whose rows are all in this process.</summary>
     public ValidationResult Run(IReadOnlyList<IQueryAnswerer> sites, CancellationToken cancellation)

@@ -51,7 +51,10 @@ internal sealed class TrainedScoringAnswerer(TrainedFolds folds, string site, Si
 
         HeldOut rows = (_predicted ??= (models, folds.Predict(asked.Models, data, cancellation))).Rows;
         var scoring = new HeldOutScoring(
-            folds.Target, new Study([], asked.Sites) { CellMin = asked.CellMin, IsMasked = rules.IsMasked }, _ => rows);
+            folds.Target, new Study([], asked.Sites) { CellMin = asked.CellMin, IsMasked = rules.IsMasked }, _ => rows)
+        {
+            IsOfFolds = true,
+        };
         SumLayout layout = scoring.Layout(asked.Scores);
         var sum = new SumWriter(layout);
         scoring.Answer(asked.Scores, data, sum);

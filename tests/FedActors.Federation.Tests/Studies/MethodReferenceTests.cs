@@ -11,7 +11,8 @@ namespace FedActors.Federation.Tests.Studies;
 public sealed class MethodReferenceTests
 {
     public static TheoryData<string> MadeUp => ["arithmetic", "conditions", "missing", "dates", "spline", "knots", "cluster-glm",
-        "cox-spline", "cox-start-stop", "cox-cluster", "aalen-johansen", "kaplan-meier"];
+        "cox-spline", "cox-start-stop", "cox-cluster", "aalen-johansen", "kaplan-meier", "kaplan-meier-cluster",
+        "start-stop-cluster", "aalen-johansen-cluster"];
 
     public static TheoryData<string> Public => ["derived-ratio", "derived-cut", "derived-missing", "derived-bank", "ns-knots",
         "ns-df", "ns-percentiles", "ns-cox", "cluster-patient", "cox-start-stop", "cox-cluster", "cox-delayed-entry",
@@ -86,7 +87,8 @@ public sealed class MethodReferenceTests
     {
         JsonNode expected = Reference(folder, name);
         GroupCollection call = Regex.Match(
-            $"{expected["call"]}", @"^(\w+)\((.*?)(?:, (gaussian|binomial|poisson))?, d(?:, start.time = (\d+))?\)$").Groups;
+            $"{expected["call"]}",
+            @"^(\w+)\((.*?)(?:, (gaussian|binomial|poisson))?, d(?:, start.time = (\d+)|, cluster = id.*)?\)$").Groups;
         bool isClustered = name.Contains("cluster", StringComparison.Ordinal);
         string settings = call[1].Value switch
         {
@@ -138,6 +140,7 @@ public sealed class MethodReferenceTests
         {
             IncidencePoint point = curves.ElementAt(at).Last(each => each.Time <= (double)step!["time"]!);
             Assert.Equal(new[] { estimate, "se", "lower", "upper" }.Select(key => (double)step![key]!),
-                [point.Incidence, point.StandardError, point.Lower, point.Upper], (r, own) => Math.Abs(r - own) <= 1e-8 * r);
+                [point.Incidence, point.StandardError!.Value, point.Lower!.Value, point.Upper!.Value],
+                (r, own) => Math.Abs(r - own) <= 1e-8 * r);
         }));
 }

@@ -24,6 +24,13 @@ public sealed class PlaceboTests
         Assert.InRange(ShareOfSignificant($"{analysis}, robust = false", Draws / 10), 0.2, 1);
     }
 
+    [Fact]
+    public void Few_people_do_not_make_placebos_work() => Assert.InRange(
+        Enumerable.Range(1, Draws)
+            .SelectMany(seed => Fit($"kind = glm, family = gaussian, formula = \"pressure ~ {Drugs}\"", seed, 6, people: 7).Terms!
+                .TakeLast(4)).Average(term => term.PValue < 0.05 ? 1 : 0),
+        0.03, 0.08);
+
     [Theory]
     [InlineData($"kind = glm, family = gaussian, formula = \"pressure ~ {Drugs}\"")]
     [InlineData($"kind = cox, formula = \"Surv(time, event) ~ {Drugs}\"")]
@@ -39,10 +46,10 @@ public sealed class PlaceboTests
         Assert.Equal(4, Fit($"{Common}, robust = false", seed: 1, visits: 6).Terms!.Count);
     }
 
-    private static AnalysisResult Fit(string analysis, int seed, int visits)
+    private static AnalysisResult Fit(string analysis, int seed, int visits, int people = People)
     {
         var random = new SeededRandom((ulong)seed, 0, 0, RandomPurpose.DataGeneration);
-        string DrawTable(int site) => string.Join('\n', Enumerable.Range(0, People)
+        string DrawTable(int site) => string.Join('\n', Enumerable.Range(0, people)
             .SelectMany(person => DrawVisits(random, $"{site}-{person}", visits))
             .Prepend("id,a,b,c,d,pressure,seizures,time,event"));
         return new StudyTrial($"analysis {{ {analysis} }}", [.. Enumerable.Range(0, Sites).Select(DrawTable)],

@@ -9,12 +9,10 @@ internal static class CoxResult
     /// <param name="baseline">A description of the baseline, such as "stratified by site".</param>
     public static AnalysisResult Of(CoxPlan plan, CoxState state, string baseline)
     {
-        (NewtonFit fit, NewtonPoint best) = (state.Fit!, state.Fit!.Best!);
         var design = new Design(plan.Frame, state.Census!.Coding);
-        TermEstimate[] terms = [.. design.Columns.Select((column, term) =>
-            fit.Null!.IsSingular[term] ? TermEstimates.Collinear(column)
-            : fit.Diverges(term) ? TermEstimates.Separated(column, best.Coefficients[term])
-            : TermEstimates.Wald(column, best.Coefficients[term], (state.Robust?.Errors ?? best.Errors)[term], hasRatio: true))];
+        RobustTest? robust = state.Robust is null
+            ? null : new(state.Robust.Clusters, 1 + state.Fit!.Null!.IsSingular.Count(isSingular => !isSingular));
+        TermEstimate[] terms = [.. design.Columns.Select((column, term) => EstimateTerm(state, robust, column, term))];
         string grid = plan.Grid is null ? "" : $" Times are rounded up to multiples of {plan.Grid.Width}.";
         string bins = state.Concordance?.ErrorMax is > 0 and { } error
             ? " The concordance is computed from binned risk scores and differs from the exact value by at most "
@@ -25,9 +23,9 @@ internal static class CoxResult
             Formula = plan.Frame.Formula.Text,
             Method = $"Cox proportional hazards model {baseline}. Ties are handled by "
                 + $"{(plan.IsEfron ? "Efron" : "Breslow")}'s method, and intervals are Wald intervals.{grid}{bins}"
-                + (state.Robust is null
-                    ? "" : $" Standard errors and the Wald test are robust, for {state.Robust.Clusters} clusters "
-                    + "within sites; the other tests treat rows as independent.")
+                + (robust is null ? "" : $" Standard errors and the Wald test are robust, for {robust.Clusters} clusters within "
+                    + $"sites.{robust.Describe()}")
+                + (IsClustered(state) ? " The likelihood-ratio and score tests need independent rows, and are omitted." : "")
                 + (plan.Frame.Start is null ? "" : " Each row is at risk after its start, up to and including its stop.")
                 + plan.Frame.Response.Censoring,
             Terms = terms,
@@ -35,12 +33,31 @@ internal static class CoxResult
             RatioName = "hazard ratio",
             References = design.References,
             Statistics = Statistics(state, plan.Frame.Study.CellMin),
-            Warnings = Warnings(state, terms)
-                .Concat(Clusters.Warnings(state.Census.Rows, state.Robust?.Clusters ?? long.MaxValue, true))
-                .ToList() is { Count: > 0 } warnings ? warnings : null,
+            Warnings = Warnings(state, terms).Concat(robust?.ListWarnings() ?? []).ToList() is { Count: > 0 } warnings
+                ? warnings : null,
             Model = JsonSerializer.SerializeToElement(CoxModel.Of(plan, state.Query, state.Census), CoxJson.Default.CoxModel),
         };
     }
+
+    private static TermEstimate EstimateTerm(CoxState state, RobustTest? robust, DesignColumn column, int term)
+    {
+        (NewtonFit fit, double estimate) = (state.Fit!, state.Fit!.Best!.Coefficients[term]);
+        if (fit.Null!.IsSingular[term])
+        {
+            return TermEstimates.Collinear(column);
+        }
+
+        if (fit.Diverges(term))
+        {
+            return TermEstimates.Separated(column, estimate);
+        }
+
+        double error = fit.HasConverged ? (state.Robust?.Errors ?? fit.Best!.Errors)[term] : double.NaN;
+        return robust?.Apply(column, estimate, error, hasRatio: true)
+            ?? TermEstimates.Wald(column, estimate, error, hasRatio: true);
+    }
+
+    private static bool IsClustered(CoxState state) => state.Robust?.Clusters < state.Census!.Rows;
 
     private static ModelEvidence GatherEvidence(Design design, CoxState state)
     {
@@ -58,7 +75,7 @@ internal static class CoxResult
     {
         (NewtonPoint start, NewtonPoint best, Census census) = (state.Fit!.Null!, state.Fit.Best!, state.Census!);
         int degrees = start.IsSingular.Count(isSingular => !isSingular);
-        double? ratio = degrees == 0 ? null : Math.Max(0, 2 * (best.LogLikelihood - start.LogLikelihood));
+        double? ratio = degrees == 0 || IsClustered(state) ? null : Math.Max(0, 2 * (best.LogLikelihood - start.LogLikelihood));
         (string Name, double? Value)[] figures =
         [
             ("rows", census.Rows),
@@ -70,11 +87,11 @@ internal static class CoxResult
             ("likelihoodRatio", ratio),
             ("degreesOfFreedom", degrees),
             ("likelihoodRatioPValue", ratio is null ? null : Distributions.ChiSquaredUpper(ratio.Value, degrees)),
-            ("scoreTest", degrees == 0 ? null : start.Decrement),
+            ("scoreTest", ratio is null ? null : start.Decrement),
             ("waldTest", degrees == 0 ? null : state.Robust?.Wald ?? best.Wald),
             ("clusters", state.Robust?.Clusters),
             ("concordance", state.Concordance?.Value),
-            ("concordanceStandardError", state.Robust?.Clusters < census.Rows ? null : state.Concordance?.StandardError),
+            ("concordanceStandardError", IsClustered(state) ? null : state.Concordance?.StandardError),
             ("concordanceErrorMax", state.Concordance?.ErrorMax),
             ("iterations", state.Fit.Evaluations - 1),
         ];
@@ -106,7 +123,7 @@ internal static class CoxResult
 
         if (!state.Fit!.HasConverged)
         {
-            yield return $"The fit has not converged after {state.Fit.Evaluations - 1} iterations. Do not use its estimates.";
+            yield return "The fit has therefore not converged, so no term has an interval.";
         }
     }
 }

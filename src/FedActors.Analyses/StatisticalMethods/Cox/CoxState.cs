@@ -79,15 +79,25 @@ internal sealed record CoxState(CoxQuery Query)
     /// Returns the next state, which evaluates the fit's trial coefficients or, if the fit has finished, computes the
     /// concordance.
     /// </summary>
-    public CoxState With(NewtonFit fit, CoxStep evaluation) => this with
+    /// <exception cref="AnalysisException">The fit has used up its iterations, and separation is not the cause.</exception>
+    public CoxState With(NewtonFit fit, CoxStep evaluation)
     {
-        Fit = fit,
-        Query = Query with
+        if (fit is { IsFinished: true, HasConverged: false } && !Enumerable.Range(0, fit.Trial.Length).Any(fit.Diverges))
         {
-            Step = fit.IsFinished ? CoxStep.Concordance : evaluation,
-            Coefficients = fit.IsFinished ? fit.Best!.Coefficients : fit.Trial,
-        },
-    };
+            throw new AnalysisException($"the fit did not converge in {fit.Evaluations - 1} iterations. Check the terms for "
+                + "extreme values, and check that any offset is on the log hazard scale.");
+        }
+
+        return this with
+        {
+            Fit = fit,
+            Query = Query with
+            {
+                Step = fit.IsFinished ? CoxStep.Concordance : evaluation,
+                Coefficients = fit.IsFinished ? fit.Best!.Coefficients : fit.Trial,
+            },
+        };
+    }
 
     public CoxState Finished(Concordance? concordance) =>
         this with { Concordance = concordance, Query = Query with { Step = CoxStep.Finished } };

@@ -13,8 +13,6 @@ internal enum StandardErrors
 /// <summary>Robust errors for people with several rows. Each site's <c>data.csv.group</c> identifies the person.</summary>
 internal static class Clusters
 {
-    private const int EnoughClusters = 30;
-
     public static StandardErrors ReadChoice(AnalysisSettings settings, Formula formula)
     {
         if (!settings.Has("robust"))
@@ -66,12 +64,4 @@ internal static class Clusters
     public static long RequireEnough(long clusters, Study study) => clusters >= Math.Max(2, study.CellMin) ? clusters
         : throw new AnalysisException($"clustered errors need at least {Math.Max(2, study.CellMin)} groups. Check that "
             + "data.csv.group names a person, or set robust = false if the rows are independent.") { Setting = "robust" };
-
-    public static IEnumerable<string> Warnings(long rows, long clusters, bool isRobust) =>
-        clusters < rows && !isRobust
-            ? ["Some people have several rows (data.csv.group), but the standard errors treat all rows as "
-            + "independent. Repeat the analysis without robust = false."]
-        : isRobust && clusters < EnoughClusters
-            ? [$"With only {clusters} clusters, robust standard errors are often too small."]
-        : [];
 }

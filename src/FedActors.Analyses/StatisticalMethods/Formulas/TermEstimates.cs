@@ -7,11 +7,12 @@ internal static class TermEstimates
 {
     /// <summary>Returns an estimate with its Wald confidence interval and Wald test.</summary>
     /// <param name="degreesOfFreedom">The degrees of freedom for Student's t, or null for the normal distribution.</param>
+    /// <param name="widening">The factor on the error in the interval and the test.</param>
     public static TermEstimate Wald(
-        DesignColumn column, double estimate, double error, bool hasRatio, double? degreesOfFreedom = null)
+        DesignColumn column, double estimate, double error, bool hasRatio, double? degreesOfFreedom = null, double widening = 1)
     {
-        double margin = error * (degreesOfFreedom is { } df ? Distributions.Student95(df) : Distributions.Normal95);
-        double? statistic = Finite(estimate / error);
+        double margin = widening * error * (degreesOfFreedom is { } df ? Distributions.Student95(df) : Distributions.Normal95);
+        double? statistic = Finite(estimate / (widening * error));
         return new TermEstimate(column.Name, estimate, Finite(error))
         {
             Label = column.Label,

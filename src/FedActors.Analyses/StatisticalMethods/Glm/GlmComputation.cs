@@ -57,11 +57,15 @@ internal sealed class GlmComputation(GlmOptions options, ModelFrame frame) : ICo
     private bool ChecksOutcome(GlmStage stage) =>
         frame.Study.Uses(Capability.OutcomeCheck) && options.Family == Family.Binomial && stage == GlmStage.Newton;
 
-    /// <summary>With G clusters, the variance has the factor G / (G - 1), as in R's sandwich::vcovCL for a glm.</summary>
     private GlmFit WithMeat(GlmState state, SumReader total)
     {
         long repeats = (long)total.Values("repeats")[0];
-        double factor = repeats == 0 ? 1 : 1 + (1.0 / (Clusters.RequireEnough(state.Census!.Rows - repeats, frame.Study) - 1));
+        if (repeats > 0)
+        {
+            Clusters.RequireEnough(state.Census!.Rows - repeats, frame.Study);
+        }
+
+        double factor = GlmFit.ComputeFactor(state.Census!.Rows, repeats);
         return state.Fit! with { Meat = [.. total.Values("information").Select(product => factor * product)], Repeats = repeats };
     }
 

@@ -78,6 +78,9 @@ internal sealed record GlmFit(double Deviance, double Pearson, double[] Informat
     /// <summary>The number of rows minus the number of people.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public long Repeats { get; init; }
+
+    /// <summary>Returns the factor in <see cref="Meat"/>. G clusters have G / (G - 1), as in R's sandwich::vcovCL.</summary>
+    public static double ComputeFactor(long rows, long repeats) => repeats == 0 ? 1 : 1 + (1.0 / (rows - repeats - 1));
 }
 
 /// <param name="Coefficients">The coefficients of the centred columns, with 0 for a collinear column.</param>

@@ -39,6 +39,11 @@ internal sealed class GlmSummary
 
     private bool IsRobust => Fit.Meat is not null;
 
+    /// <summary>Null if the errors are plain.</summary>
+    private RobustTest? Robust => IsRobust ? new(Rows - Fit.Repeats, _parameters, GlmFit.ComputeFactor(Rows, Fit.Repeats)) : null;
+
+    private bool FitsExactly => IsLinear && Fit.Deviance <= 1e-20 * _state.Null!.Deviance;
+
     private double ResidualDegreesOfFreedom => Rows - _parameters;
 
     private double Dispersion => IsLinear ? Fit.Deviance / ResidualDegreesOfFreedom : 1;
@@ -56,8 +61,7 @@ internal sealed class GlmSummary
             RatioName = _options.Family.RatioName,
             References = _design.References,
             Statistics = Statistics().Where(each => double.IsFinite(each.Value)).ToDictionary(),
-            Warnings = Warnings(terms).Concat(Clusters.Warnings(Rows, Rows - Fit.Repeats, IsRobust)).ToList()
-                is { Count: > 0 } warnings ? warnings : null,
+            Warnings = Warnings(terms).Concat(Robust?.ListWarnings() ?? []).ToList() is { Count: > 0 } warnings ? warnings : null,
             Model = JsonSerializer.SerializeToElement(model, GlmJson.Default.GlmModel),
         };
     }
@@ -107,11 +111,17 @@ internal sealed class GlmSummary
             double[] function = [.. images.Select(image => image[index])], solved = _system.Solve(function);
             double variance = PackedMatrix.Dot(function, solved);
             double error = Math.Sqrt(Fit.Meat is { } meat ? PackedMatrix.Form(meat, solved) : Dispersion * variance);
-            bool hasRatio = !IsLinear && column.Factors.Count > 0;
             return _state.Dropped![index] ? TermEstimates.Collinear(column)
                 : Diverges(function, variance, start) ? TermEstimates.Separated(column, estimates[index])
-                : TermEstimates.Wald(column, estimates[index], error, hasRatio, IsLinear ? ResidualDegreesOfFreedom : null);
+                : TestTerm(column, estimates[index], FitsExactly ? double.NaN : error);
         })];
+    }
+
+    private TermEstimate TestTerm(DesignColumn column, double estimate, double error)
+    {
+        bool hasRatio = !IsLinear && column.Factors.Count > 0;
+        return Robust?.Apply(column, estimate, error, hasRatio)
+            ?? TermEstimates.Wald(column, estimate, error, hasRatio, IsLinear ? ResidualDegreesOfFreedom : null);
     }
 
     // Whether an estimate diverges: it is still changing, or nearly all of its Fisher information came from the separated rows.
@@ -152,14 +162,13 @@ internal sealed class GlmSummary
         $"Generalised linear model ({_options.Family.Name} family, {_options.Family.LinkName} link), "
         + "fitted to the complete rows of all sites by maximum likelihood"
         + (_options.Ridge > 0 ? $" with a ridge penalty of {_options.Ridge} on the unstandardised coefficients" : "")
-        + $". Wald intervals (95 %) and p-values are based on {(IsLinear ? "Student's t" : "the normal distribution")}"
-        + $"{DescribeRobustErrors()}.";
+        + $". {DescribeErrors()}.{Robust?.Describe()}";
 
-    private string DescribeRobustErrors() => (IsRobust, Fit.Repeats) switch
+    private string DescribeErrors() => (IsRobust, Fit.Repeats) switch
     {
-        (false, _) => "",
-        (true, 0) => " and robust (HC0) standard errors",
-        _ => $" and robust standard errors for {Rows - Fit.Repeats} clusters within sites, with the factor G / (G - 1)",
+        (false, _) => $"Wald intervals (95 %) and p-values are based on {(IsLinear ? "Student's t" : "the normal distribution")}",
+        (true, 0) => "Standard errors are robust (HC0)",
+        _ => $"Standard errors are robust, for G = {Rows - Fit.Repeats} clusters within sites, with the factor G / (G - 1)",
     };
 
     private IEnumerable<string> Warnings(List<TermEstimate> terms)
@@ -189,10 +198,16 @@ internal sealed class GlmSummary
                     : "The intervals are too narrow; repeat the analysis without robust = false.");
         }
 
-        if (IsLinear && Fit.Deviance <= 1e-20 * _state.Null!.Deviance)
+        if (Fit.Repeats > 0 && !IsRobust)
         {
-            yield return "The model fits every row exactly, so its standard errors and p-values are meaningless. Check that no "
-                + "term is derived from the outcome.";
+            yield return "Some people have several rows (data.csv.group), but the standard errors treat all rows as "
+                + "independent. Repeat the analysis without robust = false.";
+        }
+
+        if (FitsExactly)
+        {
+            yield return "The model fits every row exactly, so it has no standard errors or p-values. Check that no term is "
+                + "derived from the outcome.";
         }
 
         if (_options.Ridge > 0)

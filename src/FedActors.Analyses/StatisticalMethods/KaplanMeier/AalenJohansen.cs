@@ -1,11 +1,11 @@
 using FedActors.Analyses.StatisticalMethods.Suppression;
-using FedActors.Analyses.StatisticalMethods.Survival;
 
 namespace FedActors.Analyses.StatisticalMethods.KaplanMeier;
 
 /// <summary>
-/// One group's cumulative incidence of each cause. The variance is the delta method's, which equals R's infinitesimal jackknife.
-/// A time is published for all causes or for none, because each incidence also depends on the other causes' events.
+/// One group's cumulative incidence of each cause. For independent rows, the variance is the delta method's, which equals R's
+/// infinitesimal jackknife. A time is published for all causes or for none, because each incidence also depends on the other
+/// causes' events.
 /// </summary>
 internal sealed class AalenJohansen
 {
@@ -14,10 +14,11 @@ internal sealed class AalenJohansen
     private readonly double[] _times;
     private readonly int _last;
 
-    public AalenJohansen(LifeTable table, TimeGrid grid, CurvePlan plan, CurveLimits limits)
+    public AalenJohansen(CurvePlan plan, CurveState state, int group)
     {
-        _times = [.. table.Intervals.Select(interval => grid.TimeOf(interval))];
-        _causes = [.. table.ByCause!.Select(events => Estimate(table, events, plan.IsLogLog).ToArray())];
+        (LifeTable table, CurveLimits limits) = (state.Tables![group], state.LimitsOf(group, plan.Frame.Study));
+        _times = [.. table.Intervals.Select(interval => state.Query.Grid!.TimeOf(interval))];
+        _causes = [.. table.ByCause!.Select((_, cause) => Estimate(state, group, cause, plan.IsLogLog).ToArray())];
         _published = [.. _causes.Select(_ => new SpacedCounts(limits.EventsMin))];
         _last = -1;
         for (long atRisk = table.Rows; atRisk >= limits.AtRiskMin;)
@@ -44,12 +45,25 @@ internal sealed class AalenJohansen
         .Where(at => at == _last || _causes.Any(cause => cause[at].EventsSoFar > (at == 0 ? 0 : cause[at - 1].EventsSoFar)))
         .Select(at => At(_times[at])).OfType<IncidencePoint[]>()];
 
-    private IEnumerable<(IncidencePoint, long)> Estimate(LifeTable table, long[] events, bool isLogLog)
+    private static IncidencePoint CreatePoint(double time, double incidence, double? error, bool isLogLog)
     {
+        if (error is null)
+        {
+            return new(time, incidence, null, null, null);
+        }
+
+        SurvivalPoint limits = ProductLimit.WithInterval(new(0, incidence, null, null), error.Value / incidence, isLogLog);
+        return new(time, incidence, error, limits.Lower ?? 0, limits.Upper ?? 0);
+    }
+
+    private IEnumerable<(IncidencePoint, long)> Estimate(CurveState state, int group, int cause, bool isLogLog)
+    {
+        LifeTable table = state.Tables![group];
+
         // The variance at an incidence F is squares * F^2 - 2 * linear * F + constant.
         (double survival, double incidence, double squares, double linear, double constant) = (1, 0, 0, 0, 0);
         (double atRisk, long eventsSoFar) = (table.Rows, 0);
-        foreach ((int at, long own) in events.Index())
+        foreach ((int at, long own) in table.ByCause![cause].Index())
         {
             double all = table.Events[at], step = survival * own / atRisk;
             double greenwood = all < atRisk ? all / (atRisk * (atRisk - all)) : 0;
@@ -57,10 +71,10 @@ internal sealed class AalenJohansen
             (squares, linear) = (squares + greenwood, linear + (incidence * greenwood) + (step / atRisk));
             constant += (incidence * incidence * greenwood)
                 + (step * ((survival * (atRisk - own) / atRisk) + (2 * incidence)) / atRisk);
-            double error = Math.Sqrt(Math.Max(0, (incidence * ((squares * incidence) - (2 * linear))) + constant));
-            SurvivalPoint limits = ProductLimit.WithInterval(new(0, incidence, null, null), error / incidence, isLogLog);
-            yield return (new IncidencePoint(_times[at], incidence, error, limits.Lower ?? 0, limits.Upper ?? 0),
-                eventsSoFar += own);
+            double? error = state.Errors.Kind == CurveErrorKind.Plain
+                ? Math.Sqrt(Math.Max(0, (incidence * ((squares * incidence) - (2 * linear))) + constant))
+                : state.Errors.FindClustered(group, (cause * _times.Length) + at);
+            yield return (CreatePoint(_times[at], incidence, error, isLogLog), eventsSoFar += own);
             (survival, atRisk) = (survival * (atRisk - all) / atRisk, atRisk - table.Leaving(at));
         }
     }

@@ -1,4 +1,3 @@
-using FedActors.Analyses.Numerics;
 using FedActors.Analyses.StatisticalMethods.Suppression;
 using FedActors.Analyses.StatisticalMethods.Survival;
 
@@ -33,15 +32,15 @@ internal sealed class CurveResult
         _groups = [.. Enumerable.Range(0, tables.Length).Where(at => rows[at] > 0).Select(at => new Group(
             plan.Groups.Label(at), sizes[at], counts[0][at], test.Expected[at],
             sizes[at] is null || Threshold.IsFew(state.People?[at].WithEvent ?? events[at], plan.CellMin) ? null
-                : new(tables[at], grid, plan.IsLogLog, state.LimitsOf(at, plan.Frame.Study))))];
+                : new(plan, state, at)))];
 
         _statistics = new (string Name, double? Value)[] { ("rows", sizes[^1]), ("events", counts[0][^1]), ("grid", grid.Width) }
             .Where(figure => figure.Value is not null).ToDictionary(figure => figure.Name, figure => figure.Value!.Value);
-        if (test.Test(events) is (double chiSquared, > 0 and int degrees)
+        if (state.Errors.RunTest(test, events) is (double chiSquared, int degrees, double p)
             && !Threshold.IsFew(state.People?[^1].WithEvent ?? events.Sum(), plan.CellMin))
         {
             (_statistics["logRankChiSquared"], _statistics["logRankDegreesOfFreedom"]) = (chiSquared, degrees);
-            _statistics["logRankPValue"] = Distributions.ChiSquaredUpper(chiSquared, degrees);
+            _statistics["logRankPValue"] = p;
         }
     }
 
@@ -63,7 +62,9 @@ internal sealed class CurveResult
         var curves = _groups.Where(group => group.Estimate is not null)
             .Select(group => (Group: group, Points: group.Estimate!.Curve())).ToList();
         double[] ticks = Ticks(_grid, curves.Select(curve => curve.Points.LastOrDefault()?.Time ?? 0).DefaultIfEmpty().Max());
-        string test = !HasTest ? "" : " Groups are compared by the log-rank test"
+        string name = _state.Errors.Kind == CurveErrorKind.Clustered
+            ? "robust log-rank test with a small-sample F correction" : "log-rank test";
+        string test = !HasTest ? "" : $" Groups are compared by the {name}"
             + (_plan.Strata is null ? "." : $", stratified by {_plan.Strata.Names}.");
         string steps = _plan.CellMin == 1 ? "" : " For disclosure control, each step of a curve covers at least "
             + $"{_plan.CellMin} events, and curves and medians end where fewer than {_plan.CellMin} "
@@ -73,15 +74,15 @@ internal sealed class CurveResult
             _plan.Groups.Columns.Count == 0 ? "Kaplan-Meier curve" : $"Kaplan-Meier curves by {_plan.Groups.Names}")
         {
             Formula = _plan.Frame.Formula.Text,
-            Method = $"Kaplan-Meier estimates with times rounded up to multiples of {_grid.Width}, and 95% intervals from "
-                + $"Greenwood's formula on the {(_plan.IsLogLog ? "log-log" : "log")} scale.{test}{steps}"
+            Method = $"Kaplan-Meier estimates with times rounded up to multiples of {_grid.Width}, "
+                + $"{_state.Errors.DescribeIntervals("intervals from Greenwood's formula", _plan.IsLogLog)}.{test}{steps}"
                 + (_plan.Frame.Start is null
                     ? "" : $" Rows are at risk after their start, and events count from time {_plan.StartTime}.")
                 + _plan.Frame.Response.Censoring,
             Statistics = _statistics,
             Tables = [ByGroup(), .. atTimes],
             Curves = [.. curves.Select(curve => CurveOf(curve.Group, curve.Points, ticks))],
-            Warnings = Warnings().ToList() is { Count: > 0 } warnings ? warnings : null,
+            Warnings = _state.Errors.ListWarnings().Concat(Warnings()).ToList() is { Count: > 0 } warnings ? warnings : null,
         };
     }
 
@@ -105,10 +106,14 @@ internal sealed class CurveResult
 
     private ResultTable ByGroup()
     {
-        string Median(Group group) => group.Estimate is null ? Withheld
-            : group.Estimate.Median is { } median ? $"{Time(median.Estimate)} ({Time(median.Lower)} to {Time(median.Upper)})"
-            : group.Estimate.MedianLower is { } lower ? $"{Time(null)} ({Time(lower)} to {Time(null)})"
-            : Time(null);
+        string Median(Group group) => group.Estimate switch
+        {
+            null => Withheld,
+            { } curve when _state.Errors.Kind == CurveErrorKind.Withheld => Time(curve.Median?.Estimate),
+            { Median: { } median } => $"{Time(median.Estimate)} ({Time(median.Lower)} to {Time(median.Upper)})",
+            { MedianLower: { } lower } => $"{Time(null)} ({Time(lower)} to {Time(null)})",
+            _ => Time(null),
+        };
         string[] Row(Group group) => [group.Label, Text(group.Rows), Text(group.Events),
             .. HasTest ? [group.Events is null ? Withheld : $"{group.Expected:F1}"] : Array.Empty<string>(), Median(group)];
         string[] header = ["Group", "Rows", "Events", .. HasTest ? ["Expected"] : Array.Empty<string>(), "Median (95% CI)"];
@@ -117,9 +122,13 @@ internal sealed class CurveResult
 
     private ResultTable AtTimes()
     {
-        static string[] Estimate(SurvivalPoint? point) => point is null ? [Withheld, Withheld]
-            : point.StandardError is null ? ["0", "-"]
-            : [$"{point.Survival:F3} ({point.Lower:F3} to {point.Upper:F3})", $"{point.StandardError:F4}"];
+        static string[] Estimate(SurvivalPoint? point) => point switch
+        {
+            null => [Withheld, Withheld],
+            { Survival: 0 } => ["0", "-"],
+            { StandardError: null } => [$"{point.Survival:F3}", Withheld],
+            _ => [$"{point.Survival:F3} ({point.Lower:F3} to {point.Upper:F3})", $"{point.StandardError:F4}"],
+        };
         string[] header = ["Group", "Time", "At risk", "Survival (95% CI)", "Standard error"];
         return Noted(new ResultTable("Survival at selected times", header,
         [

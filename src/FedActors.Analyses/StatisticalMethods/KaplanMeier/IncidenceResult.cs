@@ -14,7 +14,7 @@ internal sealed class IncidenceResult(CurvePlan plan, CurveState state)
                 state.PeopleBy(each => each.All));
         var groups = tables.Index().Where(each => sizes[each.Index] > 0)
             .Select(each => (Label: plan.Groups.Label(each.Index), each.Item.Rows,
-                Estimate: new AalenJohansen(each.Item, grid, plan, state.LimitsOf(each.Index, plan.Frame.Study)))).ToList();
+                Estimate: new AalenJohansen(plan, state, each.Index))).ToList();
         double[] ticks = CurveResult.Ticks(grid, groups.Select(group => group.Estimate.End).DefaultIfEmpty().Max());
 
         // The table comes first, because each published value limits which others may be published.
@@ -22,7 +22,7 @@ internal sealed class IncidenceResult(CurvePlan plan, CurveState state)
             RowsOf(group.Label, time, state.Reading(time) is { } known ? group.Estimate.At(known) : null)))];
         string[] withheld =
             [.. tables.Index().Where(each => sizes[each.Index] is null).Select(each => plan.Groups.Label(each.Index))];
-        string[] warnings = [.. DefaultGrid.Warnings(plan, state), .. withheld.Take(1).Select(_ =>
+        string[] warnings = [.. state.Errors.ListWarnings(), .. DefaultGrid.Warnings(plan, state), .. withheld.Take(1).Select(_ =>
             $"The curves of these groups are withheld because of the disclosure threshold: {string.Join("; ", withheld)}.")];
         var table = new ResultTable("Cumulative incidence", ["Group", "Event", "Time", "Incidence (95% CI)", "Standard error"], rows)
         {
@@ -33,9 +33,9 @@ internal sealed class IncidenceResult(CurvePlan plan, CurveState state)
         return new AnalysisResult($"Cumulative incidence of competing events{(plan.Groups.Columns.Count == 0 ? "" : $" by {plan.Groups.Names}")}")
         {
             Formula = plan.Frame.Formula.Text,
-            Method = $"Aalen-Johansen estimates with times rounded up to multiples of {grid.Width}, and 95% intervals on the "
-                + $"{(plan.IsLogLog ? "log-log" : "log")} scale. The value {plan.Frame.Response.Variable.Levels![plan.Censored!.Value]} "
-                + "counts as censored.",
+            Method = $"Aalen-Johansen estimates with times rounded up to multiples of {grid.Width}, "
+                + $"{state.Errors.DescribeIntervals("intervals", plan.IsLogLog)}. The value "
+                + $"{plan.Frame.Response.Variable.Levels![plan.Censored!.Value]} counts as censored.",
             Statistics = new Dictionary<string, double> { ["rows"] = sizes[^1] ?? double.NaN, ["grid"] = grid.Width }
                 .Where(each => double.IsFinite(each.Value)).ToDictionary(),
             Tables = [table],
@@ -46,9 +46,13 @@ internal sealed class IncidenceResult(CurvePlan plan, CurveState state)
         };
     }
 
+    private static string[] FormatEstimate(IncidencePoint? point) => point switch
+    {
+        null => ["*", "*"],
+        { StandardError: null } => [$"{point.Incidence:F3}", "*"],
+        _ => [$"{point.Incidence:F3} ({point.Lower:F3} to {point.Upper:F3})", $"{point.StandardError:F4}"],
+    };
+
     private IEnumerable<string[]> RowsOf(string group, double time, IncidencePoint[]? points) =>
-        plan.Causes.Select(string[] (cause, at) =>
-        points?[at] is not { } point ? [group, cause, $"{time:G10}", "*", "*"]
-        : [group, cause, $"{time:G10}", $"{point.Incidence:F3} ({point.Lower:F3} to {point.Upper:F3})",
-            $"{point.StandardError:F4}"]);
+        plan.Causes.Select(string[] (cause, at) => [group, cause, $"{time:G10}", .. FormatEstimate(points?[at])]);
 }

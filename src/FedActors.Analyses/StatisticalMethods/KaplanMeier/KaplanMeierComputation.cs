@@ -6,7 +6,7 @@ namespace FedActors.Analyses.StatisticalMethods.KaplanMeier;
 
 /// <summary>
 /// Computes Kaplan-Meier curves in two rounds. The first round determines the grid's length, and the second counts each group's
-/// events and censorings per interval.
+/// events and censorings per interval. Clustered errors take a third round.
 /// </summary>
 internal sealed class KaplanMeierComputation(CurvePlan plan) : IComputation<CurveState, CurveQuery>
 {
@@ -16,78 +16,57 @@ internal sealed class KaplanMeierComputation(CurvePlan plan) : IComputation<Curv
     /// </summary>
     public const int IntervalsWithoutPermission = 500;
 
+    // The number of sites whose small counts only the masks protect. The other sites must not receive totals of those counts.
+    private const string ProtectingSites = "sites with small counts";
+
     private int TestedGroups => plan.Strata is null ? 0 : plan.Groups.Count;
 
     public CurveState Start() => new(new CurveQuery(null, 0), null, null);
 
-    public CurveQuery? Ask(CurveState state) => state.Tables is null ? state.Query : null;
+    public CurveQuery? Ask(CurveState state) => state switch
+    {
+        { Tables: null } => state.Query,
+        { Errors: { Kind: CurveErrorKind.Clustered, Variances: null } } => state.Query with { Tables = state.Tables },
+        _ => null,
+    };
 
-    public SumLayout Layout(CurveQuery query) => query.Grid is null
-        ? TimeGrid.WithBound(
+    public SumLayout Layout(CurveQuery query) => query switch
+    {
+        { Grid: null } => TimeGrid.WithBound(
             ValueChecks.AddTo(plan.Strata?.AddTo(new SumLayout()) ?? new(), plan.Frame).Count(SumTopic.Events, "rows")
-                .Exact(SumTopic.Events, "time"))
-        : new SumLayout().Fixed(SumTopic.Events, "events", plan.Causes.Length * plan.Groups.Count * query.Intervals)
+                .Exact(SumTopic.Events, "time")),
+        { Tables: { } tables } => new ClusterRound(plan, tables).Layout(),
+        _ => new SumLayout().Fixed(SumTopic.Events, "events", plan.Causes.Length * plan.Groups.Count * query.Intervals)
             .Fixed(SumTopic.Events, "censored", plan.Groups.Count * query.Intervals)
             .Exact(SumTopic.Events, "expected", TestedGroups)
             .Exact(SumTopic.Events, "covariance", SymmetricSystem.PackedLength(TestedGroups))
             .Fixed(SumTopic.Events, "entered", plan.Frame.Start is null ? 0 : plan.Groups.Count * query.Intervals)
-            .WithPeople(SumTopic.Events, plan.Frame.Study, (plan.Groups.Count + 1) * CurvePeople.Length);
+            .WithPeople(SumTopic.Events, plan.Frame.Study, (plan.Groups.Count + 1) * CurvePeople.Length)
+            .Fixed(SumTopic.Events, "repeats").Fixed(SumTopic.Events, ProtectingSites),
+    };
 
     public void Answer(CurveQuery query, ISiteData data, SumWriter sum)
     {
-        if (query.Grid is null && !ValueChecks.Pass(plan.Frame, data, sum))
-        {
-            return;
-        }
-
-        (double[] times, double[] events) = (plan.Frame.Times(data), plan.Frame.Outcome(data));
         if (query.Grid is not { } grid)
         {
-            // With a stated grid, the field "time" counts the rows of the sites that need no rounding.
-            sum.Values("time")[0] = plan.Grid is null ? times.Sum() : times.All(plan.Grid.Contains) ? data.Rows : 0;
-            sum.Integers("rows")[0] = data.Rows;
-            TimeGrid.AnswerBound(times, sum);
-            plan.Strata?.Answer(data, sum);
+            AnswerTimes(data, sum);
             return;
         }
 
-        int[] groups = plan.Groups.Of(data), intervals = [.. times.Select(time => (int)(plan.Grid ?? grid).IntervalOf(time))];
-        Span<long> eventCounts = sum.Integers("events"), censoredCounts = sum.Integers("censored");
-        Span<long> entered = sum.Integers("entered");
-        ReadOnlySpan<double> starts = plan.Frame.Start is { } start ? start.Values(data) : [];
-        var ends = new CurveRow[data.Rows];
-        for (int row = 0, none = plan.Censored ?? 0; row < data.Rows; row++)
+        (int[] groups, CurveRow[] rows) = (plan.Groups.Of(data), PlaceRows(plan.Grid ?? grid, data));
+        bool hasSmallCell = data.People.CountBy(row => (groups[row], rows[row].Exit, rows[row].Cause))
+            .Concat(plan.Frame.Start is null ? [] : data.People.CountBy(row => (groups[row], rows[row].Entry, 0)))
+            .Any(cell => Threshold.IsFew(cell.Value, data.CellMin));
+        RequirePermission(data, groups, rows, hasSmallCell);
+        if (query.Tables is { } tables)
         {
-            int first = groups[row] * query.Intervals, cause = (int)events[row] - (events[row] > none ? 1 : 0);
-            bool isEvent = events[row] != none && times[row] >= plan.StartTime;
-            (isEvent ? eventCounts[(cause * censoredCounts.Length)..] : censoredCounts)[first + intervals[row]]++;
-            ends[row] = new(-1, intervals[row], isEvent ? cause : -1);
-            if (!starts.IsEmpty)
-            {
-                // A row that starts and ends within one interval is at risk there only if it has the event.
-                int entry = Math.Min((int)(plan.Grid ?? grid).IntervalOf(starts[row]), intervals[row] - (isEvent ? 1 : 0));
-                entered[first + entry]++;
-                ends[row] = ends[row] with { Entry = entry };
-            }
+            new ClusterRound(plan, tables).Answer(data, groups, rows, sum);
+            return;
         }
 
-        RequirePermission(data, groups, intervals, data.People.CountBy(row => (groups[row], ends[row].Exit, ends[row].Cause))
-            .Concat(starts.IsEmpty ? [] : data.People.CountBy(row => (groups[row], ends[row].Entry, 0)))
-            .Select(cell => cell.Value));
-        sum.WritePeople(plan.Frame.Study, () =>
-        [
-            .. CurvePeople.Count(data.People, ends, plan.Groups.Count, row => groups[row]),
-            .. CurvePeople.Count(data.People, ends, 1, _ => 0),
-        ]);
-        var test = LogRank.Empty(TestedGroups);
-        foreach (var stratum in (plan.Strata?.Of(data) ?? []).Index().GroupBy(row => row.Item, row => row.Index))
-        {
-            var rows = stratum.ToLookup(row => groups[row], row => (intervals[row], events[row] == 1));
-            test.AddStratum([.. Enumerable.Range(0, plan.Groups.Count).Select(group => LifeTable.Of(rows[group]))]);
-        }
-
-        test.Expected.CopyTo(sum.Values("expected"));
-        test.Covariance.CopyTo(sum.Values("covariance"));
+        AnswerCounts(query, data, groups, rows, sum);
+        sum.Integers("repeats")[0] = Clusters.CountRepeats(data);
+        sum.Integers(ProtectingSites)[0] = hasSmallCell && !data.Permits(SitePermissions.EventTimes) ? 1 : 0;
     }
 
     public CurveState Update(CurveState state, SumReader total)
@@ -104,6 +83,11 @@ internal sealed class KaplanMeierComputation(CurvePlan plan) : IComputation<Curv
             return state with { Query = query, StrataWarning = plan.Strata?.Read(total), IsExact = isExact };
         }
 
+        if (state.Tables is { } tables)
+        {
+            return state with { Errors = new ClusterRound(plan, tables).Read(state.Errors, total) };
+        }
+
         long[][] Counts(string field) => [.. total.Integers(field).Chunk(state.Query.Intervals)];
         (long[][] events, long[][] entered) = (Counts("events"), Counts("entered"));
         return state with
@@ -112,13 +96,88 @@ internal sealed class KaplanMeierComputation(CurvePlan plan) : IComputation<Curv
                 [.. events.Where((_, at) => at % plan.Groups.Count == group)], censored, entered.ElementAtOrDefault(group)))],
             People = total.ReadPeople(plan.Frame.Study)?.Chunk(CurvePeople.Length).Select(CurvePeople.Read).ToArray(),
             Stratified = plan.Strata is null ? null : new LogRank(total.Values("expected"), total.Values("covariance")),
+            Errors = ChooseErrors(total),
         };
     }
 
     public AnalysisResult Finish(CurveState state) =>
         plan.Censored is null ? new CurveResult(plan, state).Result() : new IncidenceResult(plan, state).Result();
 
-    private void RequirePermission(ISiteData data, int[] groups, int[] intervals, IEnumerable<int> people)
+    private void AnswerTimes(ISiteData data, SumWriter sum)
+    {
+        if (!ValueChecks.Pass(plan.Frame, data, sum))
+        {
+            return;
+        }
+
+        // With a stated grid, the field "time" counts the rows of the sites that need no rounding.
+        double[] times = plan.Frame.Times(data);
+        sum.Values("time")[0] = plan.Grid is null ? times.Sum() : times.All(plan.Grid.Contains) ? data.Rows : 0;
+        sum.Integers("rows")[0] = data.Rows;
+        TimeGrid.AnswerBound(times, sum);
+        plan.Strata?.Answer(data, sum);
+    }
+
+    private CurveRow[] PlaceRows(TimeGrid grid, ISiteData data)
+    {
+        (double[] times, double[] events) = (plan.Frame.Times(data), plan.Frame.Outcome(data));
+        ReadOnlySpan<double> starts = plan.Frame.Start is { } start ? start.Values(data) : [];
+        var rows = new CurveRow[data.Rows];
+        for (int row = 0, none = plan.Censored ?? 0; row < data.Rows; row++)
+        {
+            int exit = (int)grid.IntervalOf(times[row]), cause = (int)events[row] - (events[row] > none ? 1 : 0);
+            bool isEvent = events[row] != none && times[row] >= plan.StartTime;
+
+            // A row that starts and ends within one interval is at risk there only if it has the event.
+            int latestEntry = isEvent ? exit - 1 : exit;
+            int entry = starts.IsEmpty ? -1 : Math.Min((int)grid.IntervalOf(starts[row]), latestEntry);
+            rows[row] = new(entry, exit, isEvent ? cause : -1);
+        }
+
+        return rows;
+    }
+
+    private void AnswerCounts(CurveQuery query, ISiteData data, int[] groups, CurveRow[] rows, SumWriter sum)
+    {
+        Span<long> events = sum.Integers("events"), censored = sum.Integers("censored"), entered = sum.Integers("entered");
+        foreach ((int at, CurveRow row) in rows.Index())
+        {
+            int first = groups[at] * query.Intervals;
+            (row.Cause < 0 ? censored : events[(row.Cause * censored.Length)..])[first + row.Exit]++;
+            if (!entered.IsEmpty)
+            {
+                entered[first + row.Entry]++;
+            }
+        }
+
+        sum.WritePeople(plan.Frame.Study, () =>
+        [
+            .. CurvePeople.Count(data.People, rows, plan.Groups.Count, row => groups[row]),
+            .. CurvePeople.Count(data.People, rows, 1, _ => 0),
+        ]);
+        var test = LogRank.Empty(TestedGroups);
+        foreach ((_, LifeTable[] tables) in plan.TabulateStrata(data, groups, rows))
+        {
+            test.AddStratum(tables);
+        }
+
+        test.Expected.CopyTo(sum.Values("expected"));
+        test.Covariance.CopyTo(sum.Values("covariance"));
+    }
+
+    private CurveErrors ChooseErrors(SumReader total)
+    {
+        long repeats = total.Integers("repeats")[0], rows = total.Integers("events").Sum() + total.Integers("censored").Sum();
+        if (!plan.Errors.AreRobust(isNeeded: repeats > 0))
+        {
+            return new(CurveErrorKind.Plain);
+        }
+
+        return total.Integers(ProtectingSites)[0] > 0
+            ? new(CurveErrorKind.Withheld) : new(CurveErrorKind.Clustered, Clusters: rows - repeats);
+    }
+
+    private void RequirePermission(ISiteData data, int[] groups, CurveRow[] rows, bool hasSmallCell)
     {
         if (plan.IsBySite && !data.Permits(SitePermissions.FiguresBySite))
         {
@@ -128,9 +187,9 @@ internal sealed class KaplanMeierComputation(CurvePlan plan) : IComputation<Curv
 
         bool isAlone = !data.CountsOverAllSites && plan.Groups.Count > 1 && groups.Distinct().Count() == 1;
         string? reason = data.Permits(SitePermissions.EventTimes) ? null
-            : intervals.Any(interval => interval > IntervalsWithoutPermission)
+            : rows.Any(row => row.Exit > IntervalsWithoutPermission)
             ? $"the grid has more than {IntervalsWithoutPermission} intervals"
-            : (data.IsMasked && !isAlone) || !people.Any(count => Threshold.IsFew(count, data.CellMin)) ? null
+            : (data.IsMasked && !isAlone) || !hasSmallCell ? null
             : $"an interval has fewer events or censorings than node.policy.cell-min = {data.CellMin}, and "
                 + (data.IsMasked ? "all the site's rows are in one group, so that group's totals could reveal them despite "
                     + "secure aggregation" : "secure aggregation is off");
@@ -142,7 +201,12 @@ internal sealed class KaplanMeierComputation(CurvePlan plan) : IComputation<Curv
 }
 
 /// <param name="Grid">The time grid, or null in the first round.</param>
-internal sealed record CurveQuery(TimeGrid? Grid, int Intervals);
+internal sealed record CurveQuery(TimeGrid? Grid, int Intervals)
+{
+    /// <summary>Each group's counts over all sites, in the round for clustered errors; otherwise null.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public LifeTable[]? Tables { get; init; }
+}
 
 /// <param name="Tables">The life table of each group, or null until the counts have been received.</param>
 /// <param name="Stratified">The sums for the stratified log-rank test, added across sites, if the formula has strata.</param>
@@ -154,6 +218,9 @@ internal sealed record CurveState(CurveQuery Query, LifeTable[]? Tables, LogRank
     /// <summary>The people of each group, and then of all groups; null if each row is a person.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public CurvePeople[]? People { get; init; }
+
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public CurveErrors Errors { get; init; }
 
     public long?[]? PeopleBy(Func<CurvePeople, long?> count) => People?.Select(count).ToArray();
 

@@ -23,12 +23,14 @@ internal sealed class KaplanMeierMethod : IAnalysisMethod
         new("censored", "For competing events: the value that means no event. It can be omitted if it is 0 or \"censored\"."),
         new("start-time", "With Surv(start, stop, event): estimate survival from this time on. Earlier events are ignored."),
         new("interval", "The scale of the confidence intervals: log (the default) or log-log."),
+        new("robust", "Whether the intervals and the log-rank test are robust, and clustered by data.csv.group where a site "
+            + "sets it. By default, they are robust if people have several rows."),
     ];
 
     public AnalysisNeeds Needs(AnalysisSettings settings)
     {
         Formula formula = FormulaOf(settings);
-        _ = (TimesOf(settings), IsLogLog(settings));
+        _ = (TimesOf(settings), IsLogLog(settings), Clusters.ReadChoice(settings, formula));
         string grid = TimeGrid.Read(settings) is { } stated ? $"of {stated.Width}" : "that follows from the mean time";
         AnalysisNeeds needs =
             formula.Needs($"events and censorings on a time grid {grid}, for {formula.Text}", EventOf(settings));
@@ -66,6 +68,7 @@ internal sealed class KaplanMeierMethod : IAnalysisMethod
         var plan = new CurvePlan(frame, groups, strata, TimeGrid.Read(settings), TimesOf(settings), IsLogLog(settings))
         {
             Censored = competes ? CensoredOf(settings, outcome) : null, StartTime = settings.Number("start-time", 0),
+            Errors = Clusters.ReadChoice(settings, formula),
         };
         return PreparedModel.Of(study, _ => frame, _ => Computation.Of(new KaplanMeierComputation(plan), CurveJson.Default));
 
@@ -125,6 +128,18 @@ internal sealed record CurvePlan(
 
     public double StartTime { get; init; }
 
+    public StandardErrors Errors { get; init; }
+
     public bool IsBySite =>
         Frame.Variables.SelectMany(variable => variable.Inputs).Any(column => column.Name == Study.SiteColumn);
+
+    /// <summary>Returns the rows of each of a site's strata, with each group's counts. Without strata, there are none.</summary>
+    public IEnumerable<(int[] Rows, LifeTable[] Tables)> TabulateStrata(ISiteData data, int[] groups, CurveRow[] rows)
+    {
+        foreach (var stratum in (Strata?.Of(data) ?? []).Index().GroupBy(row => row.Item, row => row.Index))
+        {
+            var ends = stratum.ToLookup(row => groups[row], row => (rows[row].Exit, rows[row].Cause >= 0));
+            yield return ([.. stratum], [.. Enumerable.Range(0, Groups.Count).Select(group => LifeTable.Of(ends[group]))]);
+        }
+    }
 }

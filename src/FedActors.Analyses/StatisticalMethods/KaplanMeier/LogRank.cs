@@ -9,16 +9,32 @@ internal sealed record LogRank(double[] Expected, double[] Covariance)
 {
     public static LogRank Empty(int groups) => new(new double[groups], new double[SymmetricSystem.PackedLength(groups)]);
 
-    public void AddStratum(LifeTable[] groups)
+    /// <summary>Returns each interval that has events, with each group's rows at risk.</summary>
+    public static IEnumerable<(int Interval, double Events, double[] AtRisk)> ListEventTimes(LifeTable[] groups)
     {
         double[] atRisk = [.. groups.Select(group => (double)group.First)];
         var cells = groups.SelectMany((table, group) => table.Intervals.Select(
             (interval, at) => (Interval: interval, Group: group, Events: table.Events[at], Leaving: table.Leaving(at))));
         foreach (var time in cells.GroupBy(cell => cell.Interval).OrderBy(time => time.Key))
         {
-            double events = time.Sum(cell => cell.Events), all = atRisk.Sum();
-            double spread = all > 1 ? events * (all - events) / (all - 1) : 0;
-            for (int row = 0; row < atRisk.Length && events > 0; row++)
+            if (time.Sum(cell => cell.Events) is > 0 and var events)
+            {
+                yield return (time.Key, events, [.. atRisk]);
+            }
+
+            foreach (var cell in time)
+            {
+                atRisk[cell.Group] -= cell.Leaving;
+            }
+        }
+    }
+
+    public void AddStratum(LifeTable[] groups)
+    {
+        foreach ((_, double events, double[] atRisk) in ListEventTimes(groups))
+        {
+            double all = atRisk.Sum(), spread = all > 1 ? events * (all - events) / (all - 1) : 0;
+            for (int row = 0; row < atRisk.Length; row++)
             {
                 Expected[row] += events * atRisk[row] / all;
                 for (int column = 0; column <= row && atRisk[row] > 0; column++)
@@ -26,11 +42,6 @@ internal sealed record LogRank(double[] Expected, double[] Covariance)
                     Covariance[SymmetricSystem.At(row, column)] +=
                         spread * atRisk[row] / all * ((row == column ? 1 : 0) - (atRisk[column] / all));
                 }
-            }
-
-            foreach (var cell in time)
-            {
-                atRisk[cell.Group] -= cell.Leaving;
             }
         }
     }

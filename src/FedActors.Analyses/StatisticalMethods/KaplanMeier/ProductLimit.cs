@@ -1,6 +1,5 @@
 using FedActors.Analyses.Numerics;
 using FedActors.Analyses.StatisticalMethods.Suppression;
-using FedActors.Analyses.StatisticalMethods.Survival;
 
 namespace FedActors.Analyses.StatisticalMethods.KaplanMeier;
 
@@ -17,8 +16,9 @@ internal sealed class ProductLimit
     private readonly int _atRiskMin;
     private readonly long _rows;
 
-    public ProductLimit(LifeTable table, TimeGrid grid, bool isLogLog, CurveLimits limits)
+    public ProductLimit(CurvePlan plan, CurveState state, int group)
     {
+        (LifeTable table, CurveLimits limits) = (state.Tables![group], state.LimitsOf(group, plan.Frame.Study));
         (_events, _departures) = (new SpacedCounts(limits.EventsMin), new SpacedCounts(limits.AtRiskMin));
         (_atRiskMin, _rows) = (limits.AtRiskMin, table.Rows);
         (double survival, double greenwood, long atRisk) = (1, 0, table.First);
@@ -26,8 +26,10 @@ internal sealed class ProductLimit
         {
             survival *= events == 0 ? 1 : (double)(atRisk - events) / atRisk;
             greenwood += events == 0 ? 0 : events / ((double)atRisk * (atRisk - events));
-            _points.Add(
-                WithInterval(new SurvivalPoint(grid.TimeOf(interval), survival, atRisk, events), Math.Sqrt(greenwood), isLogLog));
+            var point = new SurvivalPoint(state.Query.Grid!.TimeOf(interval), survival, atRisk, events);
+            double? error = state.Errors.Kind == CurveErrorKind.Plain
+                ? Math.Sqrt(greenwood) : state.Errors.FindClustered(group, at) / survival;
+            _points.Add(error is null ? point : WithInterval(point, error.Value, plan.IsLogLog));
             _eventsSoFar.Add(_eventsSoFar.LastOrDefault() + events);
             atRisk -= table.Leaving(at);
         }

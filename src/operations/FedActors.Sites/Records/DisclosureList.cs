@@ -170,8 +170,9 @@ internal static class DisclosureList
         {
             Remark = "The products are the matrix X′WX",
         },
-        SumTopic.Events => new(
-            SendingRuns.Survival, Hidden, "the size of the times, counts of events and censored rows by time, and log-rank sums"),
+        SumTopic.Events => new(SendingRuns.Survival, Hidden,
+            "the size of the times, counts of events and censored rows by time, whether any is small, the number of repeated "
+            + "rows, and sums for the log-rank test and for clustered errors"),
         SumTopic.Cox => new(SendingRuns.Cox, Hidden,
             "the likelihood, sums and products of the terms of rows at risk, counts by risk, the number of repeated rows, and "
             + "whether the events look sound"),

@@ -18,9 +18,9 @@ internal static class SurvivalSection
         bool isWithheld = curves.Any(curve => curve.AtRisk.Any(count => count.Rows is null));
         int perPanel = (curves.Count + panels - 1) / panels;
         bool hasBands = perPanel <= SurvivalChart.BandsMax;
+        string intervals = hasBands ? " with pointwise 95% confidence bands" : "; the confidence intervals are in survival.csv";
         page.Figure(
-            "Kaplan-Meier "
-            + $"estimates{(hasBands ? " with pointwise 95% confidence bands" : "; the confidence intervals are in survival.csv")}."
+            $"Kaplan-Meier estimates{(HasIntervals(curves) ? intervals : "")}."
             + (result.Statistics?.TryGetValue("logRankPValue", out double p) == true
                 ? $" Log-rank test: p {(StudyNumbers.PValue(p) is var text && char.IsAsciiDigit(text[0]) ? "= " : "")}{text}." : "")
             + (study.CellMin > 1 ? $" Each step covers at least {study.CellMin} events, so survival is drawn only "
@@ -40,11 +40,14 @@ internal static class SurvivalSection
             .DefaultIfEmpty(1).Max();
         foreach (SurvivalCurve[] some in curves.Chunk(SurvivalChart.BandsMax))
         {
-            page.Figure("Aalen-Johansen estimates with pointwise 95% confidence intervals.",
+            page.Figure($"Aalen-Johansen estimates{(HasIntervals(some) ? " with pointwise 95% confidence intervals" : "")}.",
                 SurvivalChart.Draw(
                     some, end, TimeName(result.Formula, study), hasBands: true, study.CellMin > 1, isIncidence: true));
         }
     }
+
+    private static bool HasIntervals(IEnumerable<SurvivalCurve> curves) =>
+        curves.Any(curve => curve.Points.Any(point => point.Lower is not null));
 
     private static string TimeName(string? formula, Study study) =>
         formula?.Split('(', ',') is [_, var first, _, ..] && study.Find(first.Trim(' ', '`')) is { } column
