@@ -217,6 +217,17 @@ public sealed class InitColumnsTests : IDisposable
     }
 
     [Fact]
+    public void Curves_of_repeated_people_ask_for_the_permission_that_their_intervals_need()
+    {
+        const string Curves = "--analysis kaplan-meier --formula Surv(age,died)~1 --set data.csv.group=stay";
+        Write("east", change: cells => cells[0] = cells[0][..^1]);
+
+        Assert.Contains("--set 'node.policy.permissions=[event-times]'", Try(FormatInit(Curves)).Errors);
+        Init($"{Curves} --set node.policy.permissions=[event-times]");
+        Assert.Contains("jackknife", Run("simulate study --out out"));
+    }
+
+    [Fact]
     public void An_analysis_leaves_a_long_list_to_later_models()
     {
         foreach (string site in Sites)

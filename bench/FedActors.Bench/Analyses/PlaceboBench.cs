@@ -24,6 +24,9 @@ internal static class PlaceboBench
 
     private static readonly Design[] Repeated = [new(People: 180, Visits: 12, Drugs: 12), new(60, 6, 12), new(21, 6, 4)];
 
+    // Fewer draws could not tell 5 % from the marks, so the short form has them all.
+    private static readonly int[] Seeds = [.. Enumerable.Range(1, 400)];
+
     public static void Regressions(BenchReport report)
     {
         foreach (Design design in Repeated)
@@ -41,7 +44,7 @@ internal static class PlaceboBench
     {
         foreach (Design design in Repeated)
         {
-            AnalysisResult[] Fit(params (string, string)[] more) => [.. ListSeeds(report).Select(seed => Run(
+            AnalysisResult[] Fit(params (string, string)[] more) => [.. Seeds.Select(seed => Run(
                 "kaplan-meier", Draw(design, seed), [("formula", "Surv(time, event) ~ drug_a"), ("grid", "0.05"), .. more]))];
 
             // Half of all times are below 1, and none is censored before 2.
@@ -66,7 +69,7 @@ internal static class PlaceboBench
         HeldOutScores truth = Score(new(People: 900_000, Visits: 1, Drugs: 0), seed: 0);
         foreach (Design design in Repeated)
         {
-            HeldOutScores[] draws = [.. ListSeeds(report).Select(seed => Score(design, seed))];
+            HeldOutScores[] draws = [.. Seeds.Select(seed => Score(design, seed))];
             foreach ((string name, Func<HeldOutScores, Interval?> of) in scores)
             {
                 double value = of(truth)!.Estimate;
@@ -84,7 +87,7 @@ internal static class PlaceboBench
             Run(model.Family is null ? "cox" : "glm", Draw(design, seed), [("formula", formula), .. family, .. more])
                 .Terms!.TakeLast(design.Drugs);
         double Rejected(params (string, string)[] more) =>
-            Percent(ListSeeds(report).SelectMany(seed => Fit(seed, more)).Select(term => term.PValue < 0.05));
+            Percent(Seeds.SelectMany(seed => Fit(seed, more)).Select(term => term.PValue < 0.05));
 
         report.Ours($"{name}: placebos with p < 0.05", Rejected(), "%", atLeast: 3, atMost: 8);
         report.Peer($"{name}: placebos with p < 0.05", Rejected(("robust", "false")), "%", "robust = false");
@@ -107,8 +110,6 @@ internal static class PlaceboBench
             1e6 * Fit(seed: 1).Zip(errors, (own, r) => Math.Abs((own.StandardError!.Value / r) - 1)).Max(), "millionths",
             atMost: 100);
     }
-
-    private static IEnumerable<int> ListSeeds(BenchReport report) => Enumerable.Range(1, report.IsQuick ? 100 : 400);
 
     private static double Percent(IEnumerable<bool> trials) => trials.Average(holds => holds ? 100.0 : 0);
 

@@ -1,3 +1,5 @@
+using FedActors.Analyses.StatisticalMethods.KaplanMeier;
+
 namespace FedActors.Cli.Local;
 
 /// <summary>Reads the sites' settings and tables as their nodes would, so that <c>init</c> reports errors early.</summary>
@@ -67,6 +69,23 @@ internal static class InitTables
         }
     }
 
+    /// <summary>Rejects curves whose intervals the site's threshold would withhold.</summary>
+    private static void RequireIntervals(StudyPlan plan, StudyTable table, DataSetRules rules)
+    {
+        bool isPermitted = rules.CellMin == 1 || rules.Permissions.HasFlag(SitePermissions.EventTimes);
+        if (isPermitted || !KaplanMeierMethod.ClustersCurves(plan, table.People.Repeat))
+        {
+            return;
+        }
+
+        string names = string.Join(',', PermissionNames.Of(rules.Permissions | SitePermissions.EventTimes));
+        throw new UsageException(
+            "the curves' intervals and test must allow for people with several rows (data.csv.group). That shows the sites the "
+            + "pooled counts of each time interval, which needs the permission event-times. Grant it with "
+            + $"--set 'node.policy.permissions=[{names}]'. If each person has at most one event, and their rows do not overlap "
+            + "in time, you can set robust = false in the analysis instead.");
+    }
+
     private static InitTable? CheckForRounds(FederationOptions run, InitSite site, NodeOptions node)
     {
         if (site.File is null)
@@ -104,6 +123,7 @@ internal static class InitTables
             throw RefuseTable(rows.Table, table.Skipped, needs.PlansFeatures);
         }
 
+        RequireIntervals(run.Plan, table, rules);
         SiteSpacing? spacing = ForecastCheck.Require(run, rows, table);
         string[] texts = [.. table.Skipped.Where(each => each.Reason == PlannedColumns.NoPermission).Select(each => each.Name)];
         SiteTable description = StudyDescription.Of(table, rules.CellMin)

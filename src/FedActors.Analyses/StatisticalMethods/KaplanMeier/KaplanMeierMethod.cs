@@ -7,7 +7,9 @@ namespace FedActors.Analyses.StatisticalMethods.KaplanMeier;
 /// <summary>Survival curves by group on a time grid, with the log-rank test.</summary>
 internal sealed class KaplanMeierMethod : IAnalysisMethod
 {
-    public string Kind => "kaplan-meier";
+    private const string Name = "kaplan-meier";
+
+    public string Kind => Name;
 
     public IReadOnlyList<AnalysisSetting> Settings { get; } =
     [
@@ -26,6 +28,11 @@ internal sealed class KaplanMeierMethod : IAnalysisMethod
         new("robust", "Whether the intervals and the log-rank test are robust, and clustered by data.csv.group where a site "
             + "sets it. By default, they are robust if people have several rows."),
     ];
+
+    /// <summary>Whether a plan has curves whose intervals take the round for clustered errors.</summary>
+    public static bool ClustersCurves(StudyPlan plan, bool peopleRepeat) => plan.Privacy is null && plan.Analyses
+        .Where(analysis => analysis.Kind == Name).Select(analysis => new AnalysisSettings(analysis.Settings))
+        .Any(settings => Clusters.ReadChoice(settings, FormulaOf(settings)).AreRobust(isNeeded: peopleRepeat));
 
     public AnalysisNeeds Needs(AnalysisSettings settings)
     {
