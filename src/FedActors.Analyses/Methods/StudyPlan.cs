@@ -63,6 +63,13 @@ internal sealed record StudyPlan(IReadOnlyList<AnalysisSpec> Analyses)
     [JsonIgnore]
     public bool Forecasts => Analyses is [{ Kind: AutoKind } only] && only.Settings.ContainsKey("horizon");
 
+    /// <summary>
+    /// Whether the model is fitted again with its test rows, if those are the latest. A forecast reads them as history anyway,
+    /// and <c>run.best-by</c> needs them to choose the model.
+    /// </summary>
+    public bool RefitsLatest() => this is { TrainsModel: true, Forecasts: false, Privacy: null, Validation: null }
+        && !Analyses[0].Settings.ContainsKey("best-by") && Analyses[0].Settings.GetValueOrDefault("test-share") is not ["0"];
+
     /// <summary>Whether the run scores a forecast that a node without the capability would misread.</summary>
     public bool NeedsForScoring(Capability capability) => ScoresModel && capability switch
     {

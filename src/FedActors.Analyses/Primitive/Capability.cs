@@ -41,4 +41,7 @@ internal enum Capability
 
     /// <summary>A forecast's correction fades outside the range of the training rows.</summary>
     BoundedCorrections,
+
+    /// <summary>A model that is tested on the latest rows is fitted again with them. It needs a time column.</summary>
+    Refit,
 }

@@ -54,6 +54,11 @@ public interface ISiteData
     /// <summary>Returns the cells of a column of free text; null if the site has no text in it.</summary>
     internal string[]? TextsOf(string column) => null;
 
+    /// <summary>Empties the cache if it is that of another fit, so that successive fits need the memory of only one.</summary>
+    internal void CacheFor(int fit)
+    {
+    }
+
     /// <summary>Whether the site's policy grants the permission.</summary>
     bool Permits(SitePermissions permission);
 

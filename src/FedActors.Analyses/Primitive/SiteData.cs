@@ -4,6 +4,7 @@ namespace FedActors.Analyses.Primitive;
 internal sealed class SiteData(int rows, IReadOnlyDictionary<string, NumberColumn> columns) : ISiteData
 {
     private readonly ConcurrentDictionary<object, object> _cache = new();
+    private int _cachedFit;
 
     public SiteData(int rows, IReadOnlyDictionary<string, double[]> columns)
         : this(rows, columns.ToDictionary(column => column.Key, column => NumberColumn.Wrap(column.Value)))
@@ -73,6 +74,14 @@ internal sealed class SiteData(int rows, IReadOnlyDictionary<string, NumberColum
 
     public T Cached<T>(object key, Func<T> create)
         where T : class => (T)_cache.GetOrAdd(key, _ => create());
+
+    public void CacheFor(int fit)
+    {
+        if (Interlocked.Exchange(ref _cachedFit, fit) != fit)
+        {
+            _cache.Clear();
+        }
+    }
 
     public void KeepPrivately(AnalysisResult result) => Keep?.Invoke(result);
 }

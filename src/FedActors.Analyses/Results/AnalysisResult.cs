@@ -94,6 +94,10 @@ public sealed record AnalysisResult(string Title)
     /// <summary>The fitted model in the method's own format.</summary>
     [JsonInclude]
     internal JsonElement? Model { get; init; }
+
+    /// <summary>The model that has the test scores, if <see cref="Model"/> was fitted again with the test rows.</summary>
+    [JsonInclude, JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    internal JsonElement? TestedModel { get; init; }
 }
 
 /// <summary>The estimate of one model coefficient. An undefined value is null, and <see cref="Note"/> gives the reason.</summary>

@@ -76,6 +76,14 @@ internal sealed class EarlierReview(OwnRows own, ModelRows rows, RowSplit split,
         }
 
         int[] fresh = Array.FindAll(split.Test, row => past.IsUnseen(own.Lines[row]) && double.IsFinite(before.Outcomes[row]));
+        if (before.Model.Card.Split == SplitRecord.Refitted)
+        {
+            // The site's record is that of the tested model. The refit has learnt from every row that the table then had.
+            HashSet<int> known =
+                [.. own.Lines.Index().Where(row => !past.IsNew(row.Item)).Select(row => split.People[row.Index])];
+            fresh = Array.FindAll(fresh, row => !known.Contains(split.People[row]));
+        }
+
         if (before.Target != rows.Target || fresh.Any(row => before.Outcomes[row] != rows.Outcomes[row]))
         {
             return Decline(result, $"the classes or the definition of \"{_label.Name}\" have changed");

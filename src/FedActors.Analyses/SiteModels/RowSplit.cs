@@ -11,8 +11,8 @@ internal sealed record RowSplit(int[] Training, int[] Test, People People, doubl
         (int[] test, int[] training) = HoldOut.Divide(own.Sides);
         if (own.HoldsOutLatest)
         {
-            (training, test) = new TimeSplit(times!, people)
-                .Divide(Enumerable.Range(0, own.Lines.Length).Where(IsUsable), own.Source.Data.TestShare);
+            double share = rows.Model.Card.Split == SplitRecord.Refitted ? 0 : own.Source.Data.TestShare;
+            (training, test) = new TimeSplit(times!, people).Divide(Enumerable.Range(0, own.Lines.Length).Where(IsUsable), share);
         }
 
         test = Array.FindAll(test, row => own.MayTest(own.Lines[row]));

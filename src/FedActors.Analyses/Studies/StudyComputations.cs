@@ -1,3 +1,5 @@
+using FedActors.Analyses.Fitters;
+
 namespace FedActors.Analyses.Studies;
 
 /// <summary>Builds the computations of a plan. The seed node and every site build identical computations.</summary>
@@ -24,7 +26,9 @@ internal static class StudyComputations
             : analysis.With("test-share", $"{CsvOptions.TestShareDefault}");
         IAnalysisMethod method = StudyNeeds.MethodOf(analysis, methods);
         study = CountsRowsOnly(method) ? study with { CellMin = study.RowsMin, RowsPerPerson = 0 } : study;
-        return Validated.Wrap(method, analysis, study, plan.Validation);
+        return study.Uses(Capability.Refit) && plan.RefitsLatest()
+            ? Refitting.Create(method, analysis, study)
+            : Validated.Wrap(method, analysis, study, plan.Validation);
     }
 
     /// <summary>A method from another assembly cannot see the people, so it gets its thresholds in rows.</summary>

@@ -149,6 +149,7 @@ internal sealed class StudySource : IStudySource
         }
 
         Study study = _revisions.Find(last).Study;
+        study = unnamed is [{ TestedModel: not null }] ? study with { Split = SplitRecord.Refitted } : study;
         AnalysisResult[] results = Each(i =>
         {
             AnalysisResult result = unnamed[i] with { Name = _plan.Analyses[i].Name, Kind = _plan.Analyses[i].Kind };

@@ -24,8 +24,13 @@ internal sealed record StudyResult(Study Study, Participants Participants, IRead
     public StudyResult WithoutTrees() => this with
     {
         Analyses = [.. Analyses.Select(
-            each => StudyPlan.IsModelKind(each.Kind) ? each with { Model = null } : each)],
+            each => StudyPlan.IsModelKind(each.Kind) ? each with { Model = null, TestedModel = null } : each)],
     };
+
+    /// <summary>Returns the result with the model from before its refit, which has not seen the test rows.</summary>
+    public StudyResult UndoRefit() => Analyses is [{ TestedModel: { } tested } only]
+        ? this with { Study = Study with { Split = null }, Analyses = [only with { Model = tested, TestedModel = null }] }
+        : this;
 }
 
 /// <summary>

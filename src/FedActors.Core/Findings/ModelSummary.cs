@@ -45,6 +45,10 @@ internal sealed record ModelSummary(IReadOnlyList<SummaryScore> Scores, IReadOnl
     /// <summary>Whether the test rows have also chosen the model.</summary>
     public bool IsOptimistic { get; init; }
 
+    /// <summary>Whether the scores are those of a model that was then fitted again with the test rows.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool IsRefitted { get; init; }
+
     /// <summary>A clause that explains why there is no pooled score; null if there is one.</summary>
     public string? Unavailable { get; init; }
 

@@ -12,6 +12,9 @@ internal sealed record RunCost(long UploadBytes, long MemoryBytes, long Rows)
         return rounded < 1e9 ? $"{Math.Max(0.1, rounded / 1e6):0.#} MB" : $"{rounded / 1e9:0.#} GB";
     }
 
+    /// <summary>Returns the cost of several such fits, one after another.</summary>
+    public RunCost Repeat(int fits) => this with { UploadBytes = fits * UploadBytes };
+
     /// <param name="node">Which node has <see cref="Rows"/>, such as "the largest node".</param>
     public string Describe(string node) => $"each site will send about {Round(UploadBytes)}, and {node}, with {Rows:#,0} rows, "
         + $"needs about {Round(MemoryBytes)} of memory";

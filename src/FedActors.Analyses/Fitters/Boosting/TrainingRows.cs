@@ -12,12 +12,25 @@ internal sealed class TrainingRows
 
     private static readonly double[] ValidationShares = [0.2, 0.3, 0.4, 0.5, 0.6, 0.7];
 
+    // In a refit, the training rows of the tested model and of its trial.
+    private readonly int[][] _testedSets = [];
+
     private TrainingRows(TreeProblem problem, ISiteData data)
     {
         TreeOptions options = problem.Options;
         Side[]? sides = problem.Study.Uses(Capability.SharedHoldOut) && data.Times is null ? data.Sides : null;
         Training = [.. Enumerable.Range(0, data.Rows).Where(row => sides?[row] != Side.Withheld)];
         SamplingKeys = options.RowShare < 1 ? NumberRepeats(ContentsOf(problem, data)) : null;
+        if (options.TestedShare > 0)
+        {
+            // The difference between the sums of both fits is the sum of the test rows, so a few of them stay out.
+            TreeOptions earlier = options with { TestShare = options.TestedShare, TestedShare = 0 };
+            var tested = new TreeProblem(earlier, problem.Study, growsTrees: false);
+            TrainingRows before = Of(tested, data);
+            _testedSets = [before.Training, ForTrial(tested, data, fold: 0).Training];
+            Training = AreEnough(problem, data, before.HeldOut) ? Training : before.Training;
+        }
+
         if (options.TestShare == 0)
         {
             return;
@@ -51,7 +64,9 @@ internal sealed class TrainingRows
         foreach (double share in ValidationShares)
         {
             (int[] rest, int[] held) = Divide(problem, Training, share, data, keys, problem.Study.Seed + 5, fold);
-            if (MayScore(problem, data, held) && (data.IsMasked || MayScore(problem, data, rest)))
+            bool isApart = all._testedSets.SelectMany(set => new[] { set.Except(rest).ToArray(), [.. rest.Except(set)] })
+                .All(difference => difference is [] || AreEnough(problem, data, difference));
+            if (isApart && MayScore(problem, data, held) && (data.IsMasked || MayScore(problem, data, rest)))
             {
                 (Training, HeldOut, Scored) = (rest, held, held);
                 break;
@@ -94,7 +109,11 @@ internal sealed class TrainingRows
     /// otherwise the difference between the two would reveal a site's contribution.
     /// </summary>
     private static bool MayScore(TreeProblem problem, ISiteData data, int[] rows) =>
-        data.Permits(SitePermissions.TestScores) && data.People.Subset(rows) is var people && people.All >= data.CellMin
+        data.Permits(SitePermissions.TestScores) && AreEnough(problem, data, rows);
+
+    /// <summary>Whether a sum over these rows meets the site's disclosure threshold.</summary>
+    private static bool AreEnough(TreeProblem problem, ISiteData data, int[] rows) =>
+        data.People.Subset(rows) is var people && people.All >= data.CellMin
         && (data.IsMasked || problem.Classes == 0 || data.CellMin == 1
             || people.CountBy(at => data[problem.Label.Name][rows[at]]).All(level => level.Value >= data.CellMin));
 

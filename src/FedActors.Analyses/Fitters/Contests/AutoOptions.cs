@@ -1,6 +1,7 @@
 using FedActors.Analyses.Features;
 using FedActors.Analyses.Fitters.Boosting;
 using FedActors.Analyses.Fitters.Contests.Costs;
+using FedActors.Analyses.SavedModels.TreeModels;
 
 namespace FedActors.Analyses.Fitters.Contests;
 
@@ -26,6 +27,9 @@ internal sealed record AutoOptions(string Label, bool IsRegression)
     public string? TimeColumn { get; init; }
 
     public double TestShare { get; init; }
+
+    /// <inheritdoc cref="TreeOptions.TestedShare"/>
+    public double TestedShare { get; init; }
 
     /// <summary>The most folds of validation rows. This property is not a setting.</summary>
     public int FoldsMax { get; init; } = TrainingRows.TrialFolds;
@@ -55,6 +59,7 @@ internal sealed record AutoOptions(string Label, bool IsRegression)
             Known = settings.Texts("known"),
             TimeColumn = Optional("time-column"),
             TestShare = settings.Number("test-share", 0),
+            TestedShare = settings.Number(TreeOptions.TestedShareSetting, 0),
         };
         return options.FindFlaw() is var (setting, problem)
             ? throw new AnalysisException(problem) { Setting = setting }

@@ -93,7 +93,8 @@ internal sealed class AutoTraining(ContestProblem problem)
             Appraisal.Answer(rows, new PlannedScorer(rows.Basis.Plan, model), sum.Part(AppraisalPart));
         }
 
-        if (rows.Basis.Plan.ReadsPast)
+        // The model that a site gets after a refit has no test rows left.
+        if (rows.Basis.Plan.ReadsPast || problem.Study.Uses(Capability.Refit))
         {
             data.Defer?.Invoke(ContestAlone.Compare(problem, data, rows, predicted));
         }

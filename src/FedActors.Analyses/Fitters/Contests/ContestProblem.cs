@@ -32,7 +32,7 @@ internal sealed class ContestProblem
 
         var split = new TreeOptions(options.Label, options.IsRegression)
         {
-            TestShare = options.TestShare,  SplitsByTimeAlone = options.Horizon is not null,
+            TestShare = options.TestShare, TestedShare = options.TestedShare, SplitsByTimeAlone = options.Horizon is not null,
         };
         Raw = new TreeProblem(split, study, growsTrees: false);
         IsWide = PlanCosts(rows: 0).IsWide;

@@ -11,6 +11,9 @@ internal sealed record TreeOptions(string Label, bool IsRegression)
     /// <summary>The prefix of the settings that list a column's bin edges. The column's name follows the prefix.</summary>
     public const string EdgesPrefix = "edges.";
 
+    /// <summary>The setting that has <see cref="TestedShare"/>. No run file can state it.</summary>
+    public const string TestedShareSetting = "tested-share";
+
     /// <summary>The number of boosting iterations. With three or more classes, each iteration grows one tree per class.</summary>
     public int Count { get; init; } = 100;
 
@@ -70,6 +73,9 @@ internal sealed record TreeOptions(string Label, bool IsRegression)
 
     /// <summary>The share of rows that are held out for test scores and early stopping.</summary>
     public double TestShare { get; init; }
+
+    /// <summary>In a refit, the <see cref="TestShare"/> of the fit before it; otherwise 0.</summary>
+    public double TestedShare { get; init; }
 
     /// <summary>The test metric that selects the number of trees, or null to keep all trees.</summary>
     public string? BestBy { get; init; }
@@ -135,6 +141,7 @@ internal sealed record TreeOptions(string Label, bool IsRegression)
             Edges = settings.Names.Where(name => name.StartsWith(EdgesPrefix, StringComparison.Ordinal))
                 .ToDictionary(name => name[EdgesPrefix.Length..], name => EdgesOf(settings, name)),
             TestShare = Number("test-share", 0, 0, 0.999),
+            TestedShare = settings.Number(TestedShareSetting, 0),
             BestBy = settings.Has("best-by") ? settings.Text("best-by") : null,
             Patience = settings.WholeNumber("patience", 0, int.MaxValue, 0),
             Target = settings.Has("target") ? settings.Number("target") : null,

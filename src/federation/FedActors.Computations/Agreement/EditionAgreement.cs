@@ -21,7 +21,8 @@ internal sealed class EditionAgreement(StudyPlan plan, IReadOnlyList<(string Sit
         ForecastsFromOrigin = table.Times is not null,
         ChecksOutcomes = true,
         ChecksEvents = true,
-        Capabilities = EditionJson.WriteNames(EditionJson.Listed),
+        Capabilities = EditionJson.WriteNames(
+            EditionJson.Listed.Where(each => each != Capability.Refit || table.Times is not null)),
     };
 
     /// <exception cref="AgreementException">A newcomer's node lacks a capability that the study uses.</exception>
@@ -86,6 +87,7 @@ internal sealed class EditionAgreement(StudyPlan plan, IReadOnlyList<(string Sit
         Capability.CheapContest => plan is { IsContest: true, Forecasts: false },
         Capability.ShortTables =>
             IsWanted(Capability.CheapContest) && sites.All(each => CostPlan.CanBeShort(each.Table.Columns.Count)),
+        Capability.Refit => plan.RefitsLatest(),
         Capability.OriginForecasts => plan.Forecasts,
         Capability.LocalCalendar or Capability.BoundedCorrections => plan.Forecasts || plan.NeedsForScoring(capability),
 

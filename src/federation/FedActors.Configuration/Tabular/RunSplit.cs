@@ -75,7 +75,7 @@ internal sealed record RunSplit(SplitRecord Own, SplitRecord? Earlier)
             return [];
         }
 
-        bool canBeRepeated = Earlier != SplitRecord.Unknown && !Earlier.Matches(Own);
+        bool canBeRepeated = Earlier != SplitRecord.Unknown && Earlier != SplitRecord.Refitted && !Earlier.Matches(Own);
         return [new Finding.SeenRows(canBeRepeated ? Earlier.Settings : null)];
     }
 

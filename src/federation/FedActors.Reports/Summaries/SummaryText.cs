@@ -9,6 +9,9 @@ internal sealed record SummaryText(
 
     private const string Optimistic = "The scores are optimistic, because run.best-by or a target chose the model on these rows.";
 
+    private const string Refitted = "The saved model was then fitted again with the test rows, because they are the latest. "
+        + "Only later rows can test it.";
+
     public static SummaryText Of(ModelSummary summary)
     {
         string[] warnings =
@@ -32,13 +35,14 @@ internal sealed record SummaryText(
         string?[] notes =
         [
             summary.RareEvent is null || hasCutOffs ? null : "These rows are too few or too alike for a table of cut-offs.",
-            .. summary.Notes, summary.IsOptimistic ? Optimistic : null,
+            .. summary.Notes, summary.IsOptimistic ? Optimistic : null, summary.IsRefitted ? Refitted : null,
         ];
         bool mayBeSeen = summary.Has<Finding.SeenRows>() || summary.Has<Finding.CopiedRows>();
         string novelty = mayBeSeen ? "may have been" : "was not";
         string meaning = summary.Privacy is { IsClamped: true } ? DescribeClamped(main) : Meaning(main);
+        string subject = summary.IsRefitted ? "Before its refit, it" : "It";
         return new(
-            $"It was scored on {Basis(summary)}, which it {novelty} trained on.{rarity} {meaning}{verdict}",
+            $"{subject} was scored on {Basis(summary)}, which it {novelty} trained on.{rarity} {meaning}{verdict}",
             hasCutOffs ? [ScoresOf(summary), CutOffsOf(summary.RareEvent!, summary.Rows!.Value)] : [ScoresOf(summary)],
             [.. notes.OfType<string>()], warnings);
     }

@@ -9,6 +9,9 @@ internal sealed record SplitRecord(string Settings)
     /// <summary>Stands for a model that may have learnt from any row.</summary>
     public static SplitRecord Unknown { get; } = new("unknown");
 
+    /// <summary>Stands for a model that was fitted again with its test rows, and so has learnt from all rows.</summary>
+    public static SplitRecord Refitted { get; } = new("refitted");
+
     /// <param name="kind">The split that the run uses, which can differ from the one that it has asked for.</param>
     public static SplitRecord Describe(DataOptions data, SplitKind kind, ulong seed)
     {

@@ -1,3 +1,4 @@
+using FedActors.Analyses.SavedModels.AutoModels;
 using FedActors.Analyses.SavedModels.Rescoring;
 
 namespace FedActors.Runs.Tabular;
@@ -53,6 +54,17 @@ internal sealed class TabularClient(ClusterConnection cluster) : IClusterModule
         }
     }
 
-    private SavedModel ReadModel(string run, CancellationToken cancellation) =>
-        SavedModel.FromBytes(new ClusterRun(cluster, run).ReadModel(cancellation), $"the model of run {run}");
+    /// <summary>A refitted model has no test rows, so the model from before its refit stands for it.</summary>
+    private SavedModel ReadModel(string run, CancellationToken cancellation)
+    {
+        (var trained, string source) = (new ClusterRun(cluster, run), $"the model of run {run}");
+        var saved = SavedModel.FromBytes(trained.ReadModel(cancellation), source);
+        if (saved.Card.Split != SplitRecord.Refitted)
+        {
+            return saved;
+        }
+
+        StudyResult tested = ClusterResults.FetchStudySoFar(trained, cancellation).Result.UndoRefit();
+        return SavedModel.FromBytes(StudyModels.Find(tested)!.ToBytes(), source);
+    }
 }

@@ -3,6 +3,8 @@ namespace FedActors.Sites.Records;
 /// <summary>The parts of a <see cref="RequestSummary"/> that differ for a run of analyses.</summary>
 internal sealed class StudyRequestSummary(SiteRequest request, StudyPlan plan)
 {
+    private string Refit => plan.RefitsLatest() ? " for the scores, and then join a refit" : "";
+
     public IEnumerable<(string Heading, string Text)> Analyses()
     {
         foreach ((int i, AnalysisSpec analysis) in plan.Analyses.Index())
@@ -43,7 +45,7 @@ internal sealed class StudyRequestSummary(SiteRequest request, StudyPlan plan)
         (request.Description.Data.Where is { } filter ? $"rows where {filter}" : "all rows")
         + $", excluding rows that lack {(plan.TrainsModel ? "the label" : "a value in a needed column")}"
         + (request is { Rows: { } rows, Study.CompleteRows: { } complete } ? $" ({complete} of {rows} at present)" : "")
-        + (request.Description.Data.TimeColumn is { } time ? $"; the latest rows by {time} are held out" : "")
+        + (request.Description.Data.TimeColumn is { } time ? $"; the latest rows by {time} are held out{Refit}" : "")
         + (request.Description.Data.Derive is { } derived ? $"; the run derives {DerivedColumn.Describe(derived)}" : "");
 
     public string Columns()
