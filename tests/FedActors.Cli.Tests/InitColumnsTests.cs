@@ -183,6 +183,35 @@ public sealed class InitColumnsTests : IDisposable
     }
 
     [Theory]
+    [InlineData("--rounds 3")]
+    [InlineData("--rounds 3 --set strategy.name=fedprox")]
+    public void A_rehearsal_trains_the_linear_model_if_its_options_exclude_the_default(string options)
+    {
+        Init("--label died");
+
+        CliOutcome rehearsal = Try($"simulate study {options}");
+
+        Assert.Equal(0, rehearsal.Code);
+        Assert.Contains("this run trains the linear model", rehearsal.Errors);
+        Assert.Contains("all 3 rounds are committed", rehearsal.Output);
+    }
+
+    [Theory]
+    [InlineData("--model auto", "", "--rounds 3")]
+    [InlineData("", "", "--rounds 3 --set model.kind=auto")]
+    [InlineData("", "run.rounds = 3", "")]
+    public void Rounds_are_refused_if_the_user_or_the_same_file_names_auto(string model, string edit, string options)
+    {
+        Init($"--label died {model}".TrimEnd());
+        File.AppendAllLines(_directory["study/run.conf"], [edit]);
+
+        CliOutcome rehearsal = Try($"simulate study {options}".TrimEnd());
+
+        Assert.NotEqual(0, rehearsal.Code);
+        Assert.Matches("error: .*run.rounds.*has no effect with model.kind = auto", rehearsal.Errors);
+    }
+
+    [Theory]
     [InlineData("", true)]
     [InlineData(" --set data.time-column=null", false)]
     [InlineData(" --set validation.folds=3", false)]

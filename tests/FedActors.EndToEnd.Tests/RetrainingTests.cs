@@ -58,6 +58,40 @@ public sealed class RetrainingTests : IDisposable
     }
 
     [Fact]
+    public void Start_asks_about_a_series_whose_refitted_successor_is_judged_on_rows_that_it_had_not_learnt()
+    {
+        void ExportDays(int site, int rows)
+        {
+            var day = new DateOnly(2020, 1, 1);
+            Export(site, rows, $"{Header},day", row => $"{row},{day = day.AddDays(1):yyyy-MM-dd}");
+        }
+
+        string[] Start(string name, params string[] more) =>
+            ["start", "--set", $"name={name}", "--label", "ill", "--wait", "--kit", _cluster.Kit, .. more];
+        string[] trees = ["--model", "trees", "--set", "model.trees.count=8"];
+        Array.ForEach(Sites, site => ExportDays(site, 400));
+        Array.ForEach(Array.ConvertAll(Sites, site => _cluster.Node(site)), node => node.Until("cluster"));
+
+        Assert.All([Start("auto"), Start("linear", "--set", "run.rounds=2")], command =>
+        {
+            (int code, string errors) = Try(command);
+            Assert.Equal(3, code);
+            Assert.Contains("--set 'data.time-column=\"day\"'", errors, StringComparison.Ordinal);
+        });
+        Run(Start("random", [.. trees, "--set", "data.time-column=null"]));
+        Assert.Contains("Before its refit", Run(Start("first", [.. trees, "--set", "data.time-column=day"])));
+        Array.ForEach(Sites, site => ExportDays(site, 440));
+        JsonElement second = Retrain("first", expected: 0);
+        JsonElement own = second.GetProperty("summary").GetProperty("scores").EnumerateArray()
+            .Single(score => Text(score, "metric") == "log-loss");
+
+        Assert.True(second.GetProperty("summary").GetProperty("isRefitted").GetBoolean());
+        Assert.Equal(
+            own.GetProperty("estimate").GetDouble(),
+            second.GetProperty("verdict").GetProperty("loss").GetProperty("new").GetDouble(), tolerance: 1e-4);
+    }
+
+    [Fact]
     public void A_newcomer_to_unmasked_rounds_needs_no_decision_and_a_lost_state_is_reported()
     {
         Site forgetful = Begin(

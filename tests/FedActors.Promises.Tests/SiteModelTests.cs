@@ -103,7 +103,7 @@ public sealed class SiteModelTests
     [Theory]
     [InlineData(ModelType.Trees, "data.split", "stable")]
     [InlineData(ModelType.Trees, "data.split", "shared")]
-    [InlineData(ModelType.Trees, "data.time-column", "Dose")]
+    [InlineData(ModelType.Linear, "data.time-column", "Dose")]
     [InlineData(ModelType.Linear, "data.split", "stable")]
     public void A_site_is_assessed_on_the_test_rows_of_its_run(ModelType model, string setting, string value)
     {
@@ -112,6 +112,16 @@ public sealed class SiteModelTests
 
         double squaredError = result.GetSiteModel("own", Token).Assessment.Statistics!["squaredErrorFederated"];
         Assert.Equal(result.Scores["rmse"].Value, Math.Sqrt(squaredError), tolerance: 1e-3);
+    }
+
+    [Fact]
+    public void A_site_is_not_assessed_on_rows_that_a_refit_has_learnt()
+    {
+        Job job = Job.Regress("Days", ModelType.Trees).With("data.time-column", "Dose") with { Rounds = 2 };
+
+        RunResult result = Run(job, Site.From("own", Draw(1, 300)));
+
+        Assert.Null(result.GetSiteModel("own", Token).Assessment.Statistics);
     }
 
     [Fact]

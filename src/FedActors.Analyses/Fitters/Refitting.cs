@@ -111,10 +111,10 @@ internal sealed class Refitting(Computation tested, Computation refit)
             return KeepTested(first, "no site has enough of them for its node.policy.cell-min");
         }
 
+        string choices = second.Method == first.Method ? "" : $" {second.Method}";
         return first with
         {
-            Method = $"{first.Method} That model has the test scores. The saved one is a refit with the test rows. "
-                + second.Method,
+            Method = $"{first.Method} That model has the test scores. The saved one is a refit with the test rows.{choices}",
             Statistics = second.Statistics, FittedSites = second.FittedSites, Model = second.Model, TestedModel = first.Model,
             Training = first.Training! with { Summary = first.Training.Summary! with { IsRefitted = true } },
         };

@@ -90,6 +90,9 @@ internal sealed class StudyTable
     /// <inheritdoc cref="SiteRows.SeriesColumn"/>
     public string? SeriesColumn { get; private init; }
 
+    /// <inheritdoc cref="SiteRows.HasSeriesDates"/>
+    public bool HasSeriesDates { get; private init; }
+
     /// <summary>Returns a table that only has a number of rows.</summary>
     public static StudyTable WithoutColumns(int rows) =>
         new([], [], new long[rows], groups: null, new(() => new ulong[rows])) { Options = new TableOptions() };
@@ -138,7 +141,7 @@ internal sealed class StudyTable
             Series = needs.PlansFeatures && rows.TimeColumn is not null
                 ? PlannedColumns.ReadSeries(rows, needs.SeriesColumn, groups)
                 : null,
-            Times = rows.TimesOf(table.Lines), SeriesColumn = rows.SeriesColumn,
+            Times = rows.TimesOf(table.Lines), SeriesColumn = rows.SeriesColumn, HasSeriesDates = rows.HasSeriesDates,
             RowsPerPerson = plan.CountsPeople ? 1 : rows.RowsPerPerson,
             Sides = drawsSides ? rows.DrawSides(siteColumn) : null,
             HasCopies = plan.HoldsOut ? rows.TestsOnCopies : !plan.CountsPeople && rows.HasCopies,
@@ -212,7 +215,7 @@ internal sealed class StudyTable
         Times = Times is { } times ? Array.ConvertAll(rows, row => times[row]) : null,
         Series = Series is { } series ? Array.ConvertAll(rows, row => series[row]) : null,
         Sides = Sides is { } sides ? Array.ConvertAll(rows, row => sides[row]) : null, HasCopies = HasCopies,
-        Unreadable = Unreadable,
+        Unreadable = Unreadable, HasSeriesDates = HasSeriesDates,
     };
 
     private static double[][] TermsOf(Table table, AnalysisNeeds needs)

@@ -41,7 +41,7 @@ internal static class StartCommand
                 OutputPlace.RequireResults("--to", directory);
             }
 
-            RunJob job = JobOptions.Read(parsed, parsed.Settings, parsed.GetValue(file));
+            RunJob job = JobOptions.Read(parsed, parsed.Settings, parsed.GetValue(file)) with { AsksAboutSeries = true };
             using ServerStarter? starter = parsed.GetValue(wait) ? new() : null;
             var runner = new ClusterRunner(connection) { IsConcurrent = parsed.GetValue(now), Server = starter };
             using StartedClusterRun run = runner.Start(job);

@@ -111,7 +111,7 @@ internal sealed class InitPlan
         ILookup<bool, string> isOfNode = job.CollectOverrides().Settings.ToLookup(each => IsOfNode(each, hasImages: false));
         RunJob chosen = DefaultModel.Choose(job, TabularSettings.Reader, [.. isOfNode[false]], sites.Count);
         bool IsAllowed() => StudyPolicy.AllowsExact(ReadNode(sites[0], isOfNode[true]).Rules, JobSettings.Auto);
-        return chosen == job || IsAllowed() ? chosen : job;
+        return chosen != job && IsAllowed() ? DefaultModel.Mark(chosen) : job;
     }
 
     /// <summary>
@@ -120,28 +120,15 @@ internal sealed class InitPlan
     /// </summary>
     public bool DraftTimeColumn(InitTable?[] tables)
     {
-        // A split by time would hide that a table was appended twice.
-        string?[] found =
-            Array.ConvertAll(tables, table => table?.Description.HoldOut?.HasCopies == true ? null : table?.SeriesDates);
-        if (found.DistinctBy(name => Wording.Key(name ?? "")).ToArray() is not [{ } column]
-            || _runFile is not null || Run.Model.From is not null || Parse([]).IsStated("data.time-column"))
+        if (_runFile is not null || SeriesAgreement.FindDates(tables.Select(table => table?.Description)) is not { } column
+            || !RunDefaults.LeavesTimeOpen(TabularSettings.Reader, added => Parse([.. _defaults, .. added])))
         {
             return false;
         }
 
-        string[] before = _runSettings;
-        try
-        {
-            Add($"data.time-column={HoconText.Quoted(column)}");
-            DraftedTime = column;
-        }
-        catch (HoconException)
-        {
-            // Some settings, such as validation.folds, exclude a time column. The warning then remains.
-            _runSettings = before;
-        }
-
-        return DraftedTime is not null;
+        Add($"data.time-column={HoconText.Quoted(column)}");
+        DraftedTime = column;
+        return true;
     }
 
     /// <summary>Adds a setting of the run that follows from the sites' data, as <c>path=value</c>.</summary>

@@ -8,9 +8,6 @@ internal sealed record InitTable(long Rows, SiteTable Description, ColumnProfile
 {
     public InitFindings? Findings { get; init; }
 
-    /// <summary>The column of dates by which the rows are a series, if test rows are random; otherwise null.</summary>
-    public string? SeriesDates { get; private init; }
-
     public LabelTrends? Trends { get; init; }
 
     /// <summary>Null unless the run is a forecast.</summary>
@@ -31,14 +28,6 @@ internal sealed record InitTable(long Rows, SiteTable Description, ColumnProfile
             || (description.WithholdsClasses && name == description.Label);
         WithheldList[] lists =
             [.. WithheldList.Find(read.Table, cellMin, read.Table.Options.Label).Where(list => IsMissed(list.Column))];
-
-        // Rows without a time would never be tested, and people are already held out whole.
-        bool hasDates = read is { SeriesColumn: { } series, People.Repeat: false }
-            && read.Table.Profile.Find(series) is { Kind: ColumnKind.Date, Missing: 0 }
-            && !DataRequest.Names(read.Table.Options.Ignored, series);
-        return new(rows, description, skipped, lists)
-        {
-            Predictors = read.Warnings.Predictors, SeriesDates = hasDates ? read.SeriesColumn : null,
-        };
+        return new(rows, description, skipped, lists) { Predictors = read.Warnings.Predictors };
     }
 }

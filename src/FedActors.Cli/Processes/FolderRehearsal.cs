@@ -37,6 +37,9 @@ internal sealed class FolderRehearsal(LocalFederation federation)
             throw new UsageException($"the kits in {federation.Kits} determine the number of sites; remove --set data.centres.");
         }
 
+        string[] model =
+            DefaultModel.ChooseAgain(TabularSettings.Reader, federation.RunFile, Scenario.SettingsOf(overrides), Terminal.Errors);
+        overrides = overrides with { Implied = [.. overrides.Implied, .. model] };
         FederationOptions run = ReadRun(overrides);
         if (overrides.DataDirectory is not null && run.Data.Source == DataSource.Declared)
         {
@@ -65,7 +68,7 @@ internal sealed class FolderRehearsal(LocalFederation federation)
     {
         try
         {
-            return TabularSettings.Reader.Read(ConfigurationLoader.Load(federation.RunFile, overrides.Settings));
+            return TabularSettings.Reader.Read(ConfigurationLoader.Load(federation.RunFile, Scenario.SettingsOf(overrides)));
         }
         catch (HoconException error)
         {

@@ -60,7 +60,8 @@ internal static class BegunRun
     /// <exception cref="HoconException">The run must not begin.</exception>
     public static void RequireProtections(SeedOptions options, FederationStore store)
     {
-        if (options.Ineffective.Any(setting => setting.Protects) && store.LastEntry(options.Federation.Name) is null)
+        bool mayRefuse = options.Ineffective.Any(setting => setting.Protects || setting.IsExcluded);
+        if (mayRefuse && store.LastEntry(options.Federation.Name) is null)
         {
             IneffectiveSetting.RequireProtections(options.Ineffective);
         }

@@ -47,7 +47,9 @@ internal static class IneffectiveSettings
         ];
 
         // A region's file may repeat the settings of the parent run, whose seed nodes apply and check them.
-        return own == SettingPlace.Region ? Array.ConvertAll(found, setting => setting with { Protects = false }) : found;
+        return own == SettingPlace.Region
+            ? Array.ConvertAll(found, setting => setting with { Protects = false, IsExcluded = false })
+            : found;
     }
 
     /// <summary>
@@ -100,7 +102,11 @@ internal static class IneffectiveSettings
             {
                 if (!use!.Place.HasFlag(SettingPlace.Store) && !IsDefault(path, entry, root))
                 {
-                    yield return new IneffectiveSetting(path, origin, ignored) { Protects = Protects(path, entry, use) };
+                    yield return new IneffectiveSetting(path, origin, ignored)
+                    {
+                        Protects = Protects(path, entry, use),
+                        IsExcluded = use.Place != SettingPlace.Node && use.Options.RefusesIgnored,
+                    };
                 }
 
                 continue;

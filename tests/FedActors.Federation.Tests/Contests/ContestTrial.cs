@@ -43,6 +43,9 @@ internal sealed record ContestTrial(string Settings, params string[] Tables)
     /// <summary>Whether a node lacks <see cref="Capability.ShortTables"/>.</summary>
     public bool LacksShortTables { get; init; }
 
+    /// <summary>Whether a node lacks <see cref="Capability.Refit"/>.</summary>
+    public bool LacksRefit { get; init; }
+
     /// <summary>Whether a node of release 0.6.0 takes part in a forecast.</summary>
     public bool HasOlderNode { get; init; }
 
@@ -98,6 +101,7 @@ internal sealed record ContestTrial(string Settings, params string[] Tables)
         Study agreed = Merge(names.Take(Founders));
         Study study = agreed.With(Capability.CheapContest, agreed.Uses(Capability.CheapContest) && !LacksCheapContest)
             .With(Capability.ShortTables, agreed.Uses(Capability.ShortTables) && !LacksShortTables)
+            .With(Capability.Refit, agreed.Uses(Capability.Refit) && !LacksRefit)
             .With(Capability.ProtectedEdges, ProtectsEdges)
             .With(Capability.StaggeredTrees, StaggersTrees)
             .With(Capability.LocalCalendar, plan.Forecasts && !HasOlderNode && !LacksLocalCalendar)

@@ -32,7 +32,8 @@ internal static partial class CombinationPage
         ```
 
         A malformed or out-of-range value is reported first, and alone. A setting that has no effect gets a
-        [warning](settings.md) instead, unless it protects. This page is generated from the rules in the code.
+        [warning](settings.md) instead, unless it protects, or `auto` excludes it. This page is generated from the rules
+        in the code.
 
         | With | These are refused |
         |---|---|

@@ -39,6 +39,7 @@ internal static class SettingPage
         A setting that is marked *protects* must take effect. Otherwise the run is refused, or the node whose file has the
         setting declines new runs. There is only a warning if the run has begun, if there is nothing to protect, if the
         file switches the protection off, as with `privacy.mechanism = none`, or in a region's file.
+        A new run with `model.kind = auto` is also refused if it states a setting that only other models use.
 
         """;
 

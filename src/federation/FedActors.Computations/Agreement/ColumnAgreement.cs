@@ -36,6 +36,7 @@ internal sealed record ColumnAgreement(SchemaDraft Draft, SiteChecks Checks, str
         ];
         SiteChecks checks = SiteChecks.Collect(sites) with { OnTables = findings };
         AgreementException.RequireAnswers(checks.ListFindings(draft.Schema), checks.Confirmations);
+        SeriesAgreement.RequireChoice(run, tables);
         return new(draft, checks, SiteTable.SeriesWarning(tables));
     }
 

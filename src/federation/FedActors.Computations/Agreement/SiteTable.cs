@@ -89,6 +89,10 @@ internal sealed record SiteTable(string Label, IReadOnlyList<SiteColumn> Columns
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? SeriesColumn { get; init; }
 
+    /// <inheritdoc cref="SiteRows.HasSeriesDates"/>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool HasSeriesDates { get; init; }
+
     /// <summary>Whether the node can grow the trial model of automatic trees. Nodes of earlier releases cannot.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool GrowsTrial { get; init; }
@@ -220,6 +224,7 @@ internal sealed record SiteTable(string Label, IReadOnlyList<SiteColumn> Columns
         RowsPerPerson = cellMin > 1 && rows.People.Repeat ? rows.RowsPerPerson : null,
         GroupSize = rows.People.Repeat && rows.People.All >= cellMin ? rows.People.RowsTypical : null,
         SeriesColumn = rows.People.All >= cellMin ? rows.SeriesColumn : null,
+        HasSeriesDates = rows.People.All >= cellMin && rows.HasSeriesDates,
         HoldOut = rows.Data.Split == SplitKind.Shared
             ? new(IsNeeded: false, HasCopies: rows.People.All >= cellMin && rows.TestsOnCopies)
             : null,

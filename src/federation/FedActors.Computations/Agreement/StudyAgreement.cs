@@ -19,6 +19,7 @@ internal sealed class StudyAgreement(StudyOptions run, bool isMasked)
                 MissingWords = MissingUnion.ListForStudy(sites, declared.Columns),
             }
             : StudyMerge.Run(run.Plan, needs, sites) with { Core = ChooseCore(sites) };
+        SeriesAgreement.RequireChoice(run, sites.Select(site => site.Table));
         if (KindAgreement.WarnOfUndeclared(run, sites.Select(site => site.Table)) is [var undeclared])
         {
             study = study with { Notes = [.. study.Notes ?? [], undeclared] };

@@ -30,6 +30,7 @@ internal static class StudyDescription
         GivesSums = false,
         MissingWords = table.Options.MissingWords,
         SeriesColumn = table.People.All >= cellMin ? table.SeriesColumn : null,
+        HasSeriesDates = table.People.All >= cellMin && table.HasSeriesDates,
         HasDependentRows = table is { Options.Label: null, Sides: null } ? null
             : table.Groups is not null || table.Times is not null,
         GroupName = table.Series is null ? null : table.Options.Group,

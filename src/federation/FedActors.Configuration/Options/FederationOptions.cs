@@ -114,6 +114,9 @@ internal abstract record FederationOptions
     /// <summary>Whether <c>training.automatic</c> has an effect.</summary>
     public virtual bool CanBeAutomatic => Run.Versions is null && !DrawsUpdates;
 
+    /// <summary>Whether a setting that this kind of run ignores is an error, and not only a warning.</summary>
+    public virtual bool RefusesIgnored => false;
+
     /// <summary>Explains why this kind of run ignores a setting, or returns null if the setting may have an effect.</summary>
     public virtual string? ExplainIgnored(string path) => null;
 

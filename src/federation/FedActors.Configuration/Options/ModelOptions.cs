@@ -72,6 +72,9 @@ internal sealed record ModelOptions
     /// <summary>Whether the run ends when its sites have agreed on an <see cref="InputShape"/>.</summary>
     public bool IsShapeOnly { get; init; }
 
+    /// <summary>Whether <c>init</c>, and not the user, has chosen the kind.</summary>
+    public bool IsDefault { get; init; }
+
     /// <summary>The code that the sites must train with; null if each may use its own. See <see cref="WithCode"/>.</summary>
     public RunCode? Code { get; init; }
 

@@ -96,6 +96,10 @@ internal static class ModelSettings
             + "For runs with data.source = none: none, a flat vector "
             + "with synthetic updates.")
             .CountsAlways().In(Everywhere)
+        .Set("is-default", Flag, o => o.IsDefault,
+            "Written by \"fedactors init\" if it has chosen kind = auto. A rehearsal of the folder then trains the linear model "
+            + "if an option such as --rounds excludes auto.")
+            .CountsNever().OmittedIfUsual().In(TheRun & Model(ModelKind.Auto))
         .With(added, o => o, (_, v) => v)
         .Set("script", OwnFile, o => o.Script,
             "The Python training script (for kind = python or nvflare), the Flower app's pyproject.toml (kind = flower), or "

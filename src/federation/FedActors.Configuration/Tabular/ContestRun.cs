@@ -14,7 +14,7 @@ internal static class ContestRun
         .. from name in new[] { "label", "regression", "test-share" }
            from section in new[] { "data", "data.csv", "data.sql" }
            select $"{section}.{name}",
-        "model.trees.levels",
+        "model.trees.levels", "model.is-default",
     ];
 
     /// <param name="stated">The options as specified in the file.</param>
@@ -33,8 +33,8 @@ internal static class ContestRun
     public static string? WhyIgnored(string path) =>
         Used.Any(name => path == name || path.StartsWith($"{name}.", StringComparison.Ordinal))
         ? null
-        : "has no effect with model.kind = auto, which chooses its own settings from exact sums over all sites. To set it, "
-            + "state another kind of model.";
+        : "has no effect with model.kind = auto, which chooses its own settings from exact sums over all sites. Remove it, "
+            + "or state another kind of model.";
 
     private static StudyPlan CreatePlan(FederationOptions options)
     {

@@ -41,6 +41,8 @@ internal record StudyOptions : FederationOptions
 
     public override TensorFile PackModel(StartingModel from) => EarlierModels.BlobOf(from, isScored: this is ScoringOptions);
 
+    public override bool RefusesIgnored => Plan.IsContest;
+
     public override string? ExplainIgnored(string path) => StudyRun.WhyIgnored(path, this);
 
     public override HoconException RefuseAsTraining(ConfigSection root) => TrainsModel

@@ -25,6 +25,9 @@ internal sealed record DataOptions : SourceOptions
     /// <summary>The <c>data.csv</c> settings that a seed node's run file explicitly sets to their default values.</summary>
     public IReadOnlyList<string> SentDefaults { get; init; } = [];
 
+    /// <summary>Whether the run stops before training if the rows of all sites are a series by a column of dates.</summary>
+    public bool AsksAboutSeries { get; init; }
+
     /// <summary>
     /// The rows that were already selected, or null to read them from the source. This property is not a configuration setting.
     /// </summary>

@@ -54,6 +54,14 @@ internal sealed class SiteRows : IDisposable
     /// <summary>The column that suggests a time series although test rows are random; otherwise null.</summary>
     public string? SeriesColumn => _series?.Value;
 
+    /// <summary>
+    /// Whether that column is a feature with a date in every row, and no person has several rows. Rows without a time would
+    /// never be tested, and people are already held out whole.
+    /// </summary>
+    public bool HasSeriesDates => SeriesColumn is { } series && !People.Repeat
+        && Table.Profile.Find(series) is { Kind: ColumnKind.Date, Missing: 0 }
+        && !DataRequest.Names(Table.Options.Ignored, series);
+
     public RowWarnings Warnings { get; private set; } = RowWarnings.None;
 
     /// <summary>The sides that a node has settled against its earlier runs; null if they are as drawn.</summary>

@@ -3,6 +3,8 @@ namespace FedActors.Runs.Jobs;
 /// <summary>Chooses the model of a command that names a label and no model.</summary>
 internal static class DefaultModel
 {
+    private const string MarkPath = "model.is-default";
+
     public static bool IsOpen(RunJob job) =>
         job is { PrefersAuto: true, Label: not null, Model: null, Horizon: null, Epsilon: null };
 
@@ -20,6 +22,52 @@ internal static class DefaultModel
         RunJob automatic = job with { Model = JobSettings.Auto };
         string[] all = ["data.source=declared", .. JobSettings.Choose(automatic, hasImages: false), .. settings];
         return Admits(reader, RemoteRun.Parse(all)) ? automatic : job;
+    }
+
+    /// <summary>Lets the run file of a job record that nobody has named its model.</summary>
+    public static RunJob Mark(RunJob job) =>
+        job with { Overrides = job.Overrides with { Settings = [$"{MarkPath}=true", .. job.Overrides.Settings] } };
+
+    /// <summary>Returns the settings that replace the model of a marked file, if the changes name or need another one.</summary>
+    /// <param name="messages">Learns of a model that the user has not named.</param>
+    public static string[] ChooseAgain(FederationReader reader, string file, IReadOnlyList<string> changes, MessageSink messages)
+    {
+        const string Unmarked = $"{MarkPath}=false";
+        ConfigSection Load(IReadOnlyList<string> settings) => ConfigurationLoader.Load(file, settings);
+        bool Excludes(ConfigSection root) => ListIneffective(reader, root)?.Any(setting => setting.IsExcluded) != false;
+        ConfigSection changed = Load(changes);
+        if (!changed.Bool(MarkPath, false))
+        {
+            return [];
+        }
+
+        if (changed.String("model.kind", "") != JobSettings.Auto || RemoteRun.Parse(changes).HasValue("model.kind"))
+        {
+            return [Unmarked];
+        }
+
+        // A file that contradicts itself is refused, as by a seed node.
+        string[] linear = [$"model.kind={JobSettings.NameLinear(changed.Bool("data.regression", false))}", Unmarked];
+        if (!Excludes(changed) || Excludes(Load([])) || ListIneffective(reader, Load([.. linear, .. changes])) is not [])
+        {
+            return [];
+        }
+
+        messages.Note("the options exclude the folder's default model, auto, so this run trains the linear model.");
+        return linear;
+    }
+
+    /// <summary>Returns null if the settings of the rehearsal are invalid.</summary>
+    private static IneffectiveSetting[]? ListIneffective(FederationReader reader, ConfigSection root)
+    {
+        try
+        {
+            return IneffectiveSettings.In(SettingPlace.Simulate | SettingPlace.Seed, root, reader.Read(root));
+        }
+        catch (Exception error) when (error is HoconException or MalformedInputException)
+        {
+            return null;
+        }
     }
 
     /// <summary>The reader knows what <c>auto</c> refuses or ignores, so no list here repeats that.</summary>

@@ -20,6 +20,8 @@ internal static class JobSettings
 
     public static IReadOnlyList<string> BuiltInModels { get; } = [.. TableModels.Union(ImageModels)];
 
+    public static string NameLinear(bool isRegression) => isRegression ? Linear : "softmax";
+
     /// <summary>Returns the settings of a job whose data are on other machines. A model without a label is for images.</summary>
     public static IReadOnlyList<string> ChooseForCluster(RunJob job)
     {
@@ -118,8 +120,8 @@ internal static class JobSettings
     private static List<string> ChooseTableModel(RunJob job, OwnNetwork? network, string label)
     {
         bool isRegression = job.IsRegression || job.Model == Linear || job.Horizon is not null;
-        string usualKind = isRegression ? Linear : "softmax";
-        string kind = FindModelKind(job, network, TableModels, "tables") ?? (job.Horizon is null ? usualKind : Auto);
+        string usualKind = job.Horizon is null ? NameLinear(isRegression) : Auto;
+        string kind = FindModelKind(job, network, TableModels, "tables") ?? usualKind;
         if (isRegression && (kind is "softmax" or "logistic"))
         {
             throw new UsageException($"--model {kind} predicts classes, but --regression predicts a number. Remove one of them.");

@@ -79,6 +79,28 @@ internal static class RunDefaults
         }
     }
 
+    /// <summary>Whether a new model could be tested on the latest rows, and the user has said nothing about that.</summary>
+    /// <param name="parseWith">Parses the run with further settings.</param>
+    public static bool LeavesTimeOpen(FederationReader reader, Func<string[], ConfigSection> parseWith)
+    {
+        ConfigSection stated = parseWith([]);
+        if (stated.IsStated("data.time-column") || stated.HasValue("model.from"))
+        {
+            return false;
+        }
+
+        try
+        {
+            reader.ReadForCluster(parseWith(["data.time-column=time"]));
+            return true;
+        }
+        catch (HoconException)
+        {
+            // Some settings, such as validation.folds, exclude a time column. The warning then remains.
+            return false;
+        }
+    }
+
     /// <summary>Whether the run is of a kind that needs the same sites in every sum.</summary>
     public static bool HasFixedSites(FederationReader reader, ConfigSection stated) =>
         reader.FindKind(stated) is { } kind && !(kind.CanChangeSites(stated) && SelectsAll(stated));

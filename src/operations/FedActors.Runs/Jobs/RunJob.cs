@@ -24,6 +24,9 @@ internal sealed record RunJob
     /// <summary>Whether <see cref="DefaultModel"/> may choose if <see cref="Model"/> is null. Otherwise it is linear.</summary>
     public bool PrefersAuto { get; init; }
 
+    /// <summary>Whether the run stops if the sites' rows are a series, and the job does not say how to test it.</summary>
+    public bool AsksAboutSeries { get; init; }
+
     /// <summary>The class of the user's own network.</summary>
     public string? ModelClass { get; init; }
 

@@ -23,9 +23,15 @@ internal sealed class RunComposer(ClusterConnection cluster, ServerStarter? serv
 
         List<string> changes = Scenario.SettingsOf(job.CollectOverrides());
         StrategyCatalogue? installed = job.Overrides.Installed;
+        string[] stated = [.. chosen, .. job.FindOwnNetwork()?.ListSettings(".") ?? [], .. changes];
         FederationOptions run = job.File is { } file
             ? ComposeFromFile(ConfigurationLoader.Load(file, changes), installed)
-            : AddDefaults([.. chosen, .. job.FindOwnNetwork()?.ListSettings(".") ?? [], .. changes], installed);
+            : AddDefaults(stated, installed);
+        if (job is { AsksAboutSeries: true, Label: not null } && LeavesTimeOpen(stated))
+        {
+            run = run with { Data = run.Data with { AsksAboutSeries = true } };
+        }
+
         if (job.File is null || job.IsMasked || DefaultMasks.AppliesTo(run))
         {
             RunText.DescribeVisibility(run).ToList().ForEach(cluster.Messages.ReportStatus);
@@ -67,6 +73,9 @@ internal sealed class RunComposer(ClusterConnection cluster, ServerStarter? serv
         int sites = cluster.Signer.FindSites(project, cluster)?.Count ?? CountKnownSites();
         return DefaultModel.Choose(job, cluster.Module.Reader, changes, sites);
     }
+
+    private bool LeavesTimeOpen(string[] stated) => RunDefaults.LeavesTimeOpen(
+        cluster.Module.Reader, added => RemoteRun.Parse(["data.source=declared", .. stated, .. added]));
 
     private FederationOptions ComposeFromFile(ConfigSection root, StrategyCatalogue? installed)
     {
