@@ -1,3 +1,4 @@
+using FedActors.Sites.Terms;
 using Microsoft.Extensions.Logging;
 
 namespace FedActors.Jobs;
@@ -198,6 +199,13 @@ internal sealed class LocalStart(Job job, Site[] sites, SettingPlace place, ILog
     private RunJob Complete(RehearsedSite[] nodes, Cue[] cues)
     {
         RunJob translated = RunJobs.Translate(job, HasOwnData);
+
+        // Events are stated in rounds, as the linear model has them.
+        if (cues is [] && nodes.All(node => StudyPolicy.AllowsExact(node.Rules, JobSettings.Auto)))
+        {
+            translated = RunJobs.ChooseModel(translated, nodes.Length);
+        }
+
         StrategyCatalogue installed = job.Code.ToCatalogue(
             Failure.Report, site => sites.ElementAtOrDefault(site.Value)?.Name ?? $"site {site.Value}");
         bool hasNoTables = job.NeedsImages || (HasOwnData && translated.Network is not null);

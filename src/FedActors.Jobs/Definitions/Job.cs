@@ -69,12 +69,22 @@ public sealed record Job
     /// <summary>Settings as <c>path=value</c>. A later one overrides an earlier one.</summary>
     internal ImmutableList<string> Settings { get; init; } = [];
 
-    /// <summary>Learns to predict the class in a column of the sites' tables.</summary>
-    public static Job Classify(string label, ModelType model = ModelType.Linear) =>
+    /// <summary>
+    /// Learns to predict the class in a column of the sites' tables, with <see cref="ModelType.Auto"/>. The model is linear if
+    /// there are fewer than three sites, or if the job states something that Auto excludes, such as <see cref="Rounds"/>.
+    /// </summary>
+    public static Job Classify(string label) => new(new RunJob { Label = RequireText(label), PrefersAuto = true });
+
+    /// <summary>Learns to predict the class in a column of the sites' tables, with this kind of model.</summary>
+    public static Job Classify(string label, ModelType model) =>
         new(new RunJob { Label = RequireText(label), Model = NameModel(model) });
 
-    /// <summary>Learns to predict the number in a column of the sites' tables.</summary>
-    public static Job Regress(string label, ModelType model = ModelType.Linear) =>
+    /// <summary>Learns to predict the number in a column, with the model that <see cref="Classify(string)"/> chooses.</summary>
+    public static Job Regress(string label) =>
+        new(new RunJob { Label = RequireText(label), IsRegression = true, PrefersAuto = true });
+
+    /// <summary>Learns to predict the number in a column of the sites' tables, with this kind of model.</summary>
+    public static Job Regress(string label, ModelType model) =>
         new(new RunJob { Label = RequireText(label), IsRegression = true, Model = NameModel(model) });
 
     /// <summary>Learns to forecast the number in a column from its past, with <see cref="ModelType.Auto"/>.</summary>

@@ -7,7 +7,7 @@ internal static class RunFileText
     {
         ArgumentOutOfRangeException.ThrowIfNegativeOrZero(sites);
         bool hasOwnData = RunJobs.LoadsOwnData(job);
-        RunJob translated = RunJobs.Translate(job, hasOwnData);
+        RunJob translated = RunJobs.ChooseModel(RunJobs.Translate(job, hasOwnData), sites);
         string[] stated = RunJobs.ListSettings(translated, job.NeedsImages || hasOwnData, ".");
         var plan = new JobPlan(translated.File, stated, job.Code.ToCatalogue());
 

@@ -34,7 +34,7 @@ internal static class RunJobs
         List<string> settings = [];
         if (job.Network is { } network)
         {
-            definition = definition with { Model = null, Network = network.Describe() };
+            definition = definition with { Model = null, PrefersAuto = false, Network = network.Describe() };
             settings.AddRange(network.HasLoop ? [LoopRate] : []);
         }
 
@@ -50,6 +50,10 @@ internal static class RunJobs
         string[] all = [.. settings, .. typed, .. job.Settings];
         return definition with { IsMasked = job.Masked, Epsilon = job.Epsilon, Overrides = new() { Settings = all } };
     }
+
+    /// <inheritdoc cref="DefaultModel.Choose" path="/summary"/>
+    public static RunJob ChooseModel(RunJob job, int sites) =>
+        DefaultModel.Choose(job, TabularSettings.Reader, job.CollectOverrides().Settings, sites);
 
     /// <summary>Returns all that a job states, as <c>path=value</c>, without the defaults and what is in its file.</summary>
     /// <param name="directory">The directory to which the path of the user's network is relative.</param>

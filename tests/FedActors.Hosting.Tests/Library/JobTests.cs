@@ -24,6 +24,25 @@ public sealed class JobTests : LibraryTest
         Assert.Empty(Log.Warnings);
     }
 
+    [Fact]
+    public async Task A_job_without_a_model_trains_auto_unless_its_sites_or_settings_exclude_that()
+    {
+        Job open = Job.Classify("Outcome") with { Seed = 1 };
+        Job named = Job.Classify("Outcome", ModelType.Auto) with { Seed = 1 };
+        Patient row = Patient.Draw(seed: 9)[0];
+
+        RunResult chosen = await RunAsync(open);
+
+        Assert.Equal((await RunAsync(named)).Model.Predict(row).Scores, chosen.Model.Predict(row).Scores);
+        Assert.Matches("model.kind ?= ?auto", open.ToRunFile(sites: 3));
+        Assert.All(
+            [
+                open.ToRunFile(sites: 2), (open with { Rounds = 3 }).ToRunFile(sites: 3),
+                Job.Classify("Outcome", ModelType.Linear).ToRunFile(sites: 3),
+            ],
+            text => Assert.Matches("model.kind ?= ?softmax", text));
+    }
+
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
