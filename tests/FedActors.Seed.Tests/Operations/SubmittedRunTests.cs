@@ -143,6 +143,23 @@ public sealed class SubmittedRunTests : IDisposable
             Assert.Throws<MalformedInputException>(() => Check(NextRun.Settings(present, _ => false) + edit)).Message);
     }
 
+    [Theory]
+    [InlineData("", false)]
+    [InlineData("privacy.noise-multiplier = 7", true)]
+    public void The_next_run_states_its_noise_only_if_it_does_not_follow_from_the_budget(string noise, bool isStated)
+    {
+        FederationOptions present = TabularSettings.Reader.ReadText($$"""
+            data { source = blobs, centres = 30 }, run { rounds = 20, cohort = 10 }
+            privacy { mechanism = central, epsilon = 3 }
+            {{noise}}
+            """, "the run");
+
+        string next = NextRun.Settings(present, _ => false);
+
+        Assert.Equal(isStated, next.Contains("noise-multiplier", StringComparison.Ordinal));
+        Assert.Equal(present.Run.Privacy, TabularSettings.Reader.ReadText(next, "the next run").Run.Privacy);
+    }
+
     private FederationOptions Check(string settings) => StartedRuns.Check(TabularSettings.Reader, _store.Blobs, settings, "olga");
 
     /// <summary>Returns the refusal, or what the seed node would store and then read back.</summary>

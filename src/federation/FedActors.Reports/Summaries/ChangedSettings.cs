@@ -7,6 +7,7 @@ namespace FedActors.Reports.Summaries;
 internal static class ChangedSettings
 {
     private const int ShownMax = 8, LettersMax = 80;
+    private const string NoiseMultiplier = "privacy.noise-multiplier";
 
     private static readonly JsonSerializerOptions Legible = new() { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
 
@@ -83,7 +84,7 @@ internal static class ChangedSettings
 
     /// <summary>
     /// Returns a configuration that parses back to these options, and may state values that follow from others. Finding those
-    /// takes a reading for each line, and the reading without a noise multiplier calibrates one, which can take seconds.
+    /// takes a reading for each line.
     /// </summary>
     public static string AsRecord(FederationOptions options) => WriteLines(options, isMinimal: false);
 
@@ -103,8 +104,8 @@ internal static class ChangedSettings
             }
 
             // Remove lines whose values follow from other lines. A redundant line would keep its old value when a user edits
-            // the lines that it depends on.
-            foreach (string name in isMinimal ? said.Reverse().ToArray() : [])
+            // the lines that it depends on. Every reading keeps the noise multiplier, because calibrating one takes seconds.
+            foreach (string name in isMinimal ? said.Except([NoiseMultiplier]).Reverse().ToArray() : [])
             {
                 if (said.Remove(name) && !ReadsBack())
                 {
@@ -112,7 +113,17 @@ internal static class ChangedSettings
                 }
             }
 
-            return ReadsBack() ? Text() : Whole();
+            if (!ReadsBack())
+            {
+                return Whole();
+            }
+
+            if (isMinimal && options.Run.Privacy?.IsCalibrated(options.Run.CohortSize, options.Run.RoundsMax) == true)
+            {
+                said.Remove(NoiseMultiplier);
+            }
+
+            return Text();
         }
         catch (Exception error) when (error is HoconException or MalformedInputException)
         {

@@ -6,6 +6,9 @@ internal static class NoiseCalibration
     /// <summary>The search range for the noise multiplier.</summary>
     public const double NoiseMin = 1e-3, NoiseMax = 1e6;
 
+    /// <summary>The relative amount by which a multiplier may exceed the minimum, unless a caller states another.</summary>
+    public const double Precision = 1e-6;
+
     // An upper bound on the iterations; the search interleaves bisection steps, so it always converges.
     private const int EvaluationsMax = 100;
 
@@ -18,7 +21,7 @@ internal static class NoiseCalibration
     /// <exception cref="ArgumentException">No noise multiplier in the search range is large enough.</exception>
     public static double NoiseMultiplier(
         IPrivacyAccountant accountant, Func<double, IReadOnlyList<PrivacyEvent>> releases, double epsilon, double delta,
-        double precision = 1e-6)
+        double precision = Precision)
     {
         Check.Positive(epsilon, nameof(epsilon));
         Check.Delta(delta);

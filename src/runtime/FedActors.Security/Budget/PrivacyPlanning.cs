@@ -23,6 +23,14 @@ public static class PrivacyPlanning
             privacy.Delta),
     };
 
+    /// <summary>Whether the noise multiplier is that of <see cref="Calibrated"/>. Finding out needs no calibration.</summary>
+    internal static bool IsCalibrated(this ClientPrivacy privacy, int cohort, long rounds)
+    {
+        bool IsEnough(double multiplier) => privacy.EpsilonMax >= privacy.CreateAccountant()
+            .Epsilon([(privacy with { NoiseMultiplier = multiplier }).Releases(cohort, rounds)], privacy.Delta);
+        return IsEnough(privacy.NoiseMultiplier) && !IsEnough(privacy.NoiseMultiplier / (1 + (2 * NoiseCalibration.Precision)));
+    }
+
     /// <summary>
     /// Returns the noise multiplier for the sum of updates. It exceeds the run's multiplier if adaptive clipping spends part of
     /// the budget on counting unclipped updates.
