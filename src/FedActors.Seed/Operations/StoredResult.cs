@@ -44,8 +44,10 @@ internal sealed class StoredResult(RunCatalog runs, RegisteredRun run, RunRecord
     /// <param name="participation">The sites with their participation, and without scores.</param>
     /// <param name="options">The options that describe the exported model; null if they are unknown.</param>
     /// <param name="complete">Adds what the kind of run knows about the model.</param>
+    /// <param name="findSumProblem">Returns what has prevented the masked sum of the scores, or null.</param>
     public CentresSummary AddScores(
-        CentresSummary participation, FederationOptions? options, Func<ModelFacts, ModelFacts>? complete = null)
+        CentresSummary participation, FederationOptions? options, Func<ModelFacts, ModelFacts>? complete = null,
+        Func<string?>? findSumProblem = null)
     {
         ModelCard card = options is null ? new ModelCard() : RunCard.Describe(options);
         IReadOnlyList<string>? classes = ListClasses(card);
@@ -67,7 +69,12 @@ internal sealed class StoredResult(RunCatalog runs, RegisteredRun run, RunRecord
         bool isFinal = hasEnded && !sites.IsScoring && Last is not null && options.Kind.TrainsInRounds;
         sites = isFinal ? sites.KeepFinalScores() : sites;
         var evidence = new ModelEvidence(options.Run) { Last = Last };
-        evidence = isFinal ? AddFinalEvidence(evidence with { Classes = classes }, options, scores, sites) : evidence;
+        if (isFinal)
+        {
+            ModelSummary? summary = scores.Summarise(options, sites, findSumProblem?.Invoke());
+            evidence = AddFinalEvidence(evidence with { Classes = classes, Summary = summary }, options, sites);
+        }
+
         var model = new ModelFacts(evidence, card, isFinal)
         {
             Measured = sites.Metrics is { } metrics ? new Measurement(metrics, "test", sites.MetricsRound ?? 0) : null,
@@ -102,8 +109,7 @@ internal sealed class StoredResult(RunCatalog runs, RegisteredRun run, RunRecord
         && scores.FinalReportCount < last.Metrics.TestedSites
         && Waited < ScoreWait.ChoosePatience(last.ClosedAt - last.StartedAt);
 
-    private ModelEvidence AddFinalEvidence(
-        ModelEvidence evidence, FederationOptions options, DisclosedScores scores, CentresSummary sites)
+    private ModelEvidence AddFinalEvidence(ModelEvidence evidence, FederationOptions options, CentresSummary sites)
     {
         Strategy strategy = options.Strategy.Create(options.Run.Local);
         evidence = evidence with { PartlyLocalStrategy = strategy.HasGlobalModel ? null : strategy.Name };
@@ -112,7 +118,6 @@ internal sealed class StoredResult(RunCatalog runs, RegisteredRun run, RunRecord
             ReadRounds = (first, count) => runs.Journal().Read(Run, first, count).Select(round => round.Metrics),
             ListFitted = () => runs.Journal().Read(Run, 1, evidence.ExportedRound)
                 .SelectMany(round => round.Accepted, (_, update) => update.Client.Value),
-            Summary = scores.Summarise(options, sites),
             Sites = sites,
             IsInTimeOrder = options.Data.IsInTimeOrder,
             OnData = [.. runs.ListAbsences(Run)],

@@ -3,10 +3,10 @@ namespace FedActors.Seed.Runs;
 /// <summary>Reports a run's end, releases its sites, and waits for their last requests.</summary>
 internal sealed class RunEnding(LeaderTerm term, Lane lane, StepContext run)
 {
-    private static readonly TimeSpan EvaluationMax = TimeSpan.FromSeconds(3), NextRequestMax = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan DecisionMax = TimeSpan.FromSeconds(3), NextRequestMax = TimeSpan.FromSeconds(1);
 
+    private readonly long _openedAt = run.Time.GetTimestamp();
     private RunDelivery? _delivery;
-    private ClientId[] _evaluating = [];
 
     /// <summary>Reports the run's outcome to operators and exporters. A later step may still score the model.</summary>
     public void Report()
@@ -19,6 +19,8 @@ internal sealed class RunEnding(LeaderTerm term, Lane lane, StepContext run)
 
         RunEnd end = StoredEnds.AtLastRound(run.Store, run.Name, ended.Reason, LifecycleText.ExplainEnd(ended));
         RunDelivery delivery = run.Plan.Kind.Deliver(run, end);
+        RoundRecord? last = delivery.IsEvaluatedBySites ? StoredEnds.LastOf(run.Store, run.Name) : null;
+        run.Scoring = last is null ? null : new AwaitedSites(run, last, _openedAt);
         term.WhileLeading(() =>
         {
             (run.End, _delivery) = (end, delivery);
@@ -38,21 +40,41 @@ internal sealed class RunEnding(LeaderTerm term, Lane lane, StepContext run)
     public void Release() => term.WhileLeading(() =>
     {
         ClientId[] connected = [.. lane.Connected];
-        bool isDue = _delivery is { IsEvaluatedBySites: true } && !run.Progress.Scores.HasAsked;
-        _evaluating = isDue ? [.. connected.Where(lane.Announcer.Follows)] : [];
         IAnnouncer announcer = lane.Announcer;
         run.Progress.Scores.Release(() => connected.All(announcer.HasEvaluated));
         run.Sites.SetNeeded(false);
         lane.AnnounceEnd(run.Name, run.Record.End!);
     });
 
-    /// <summary>Waits briefly for the sites to evaluate and fetch the last model, before the process exits.</summary>
+    /// <summary>
+    /// Releases the sites, and waits for those that evaluate the last model only now. The next run at this address would replace
+    /// the announcement of the end before they have read it.
+    /// </summary>
+    public async Task ReleaseAndAwaitScoresAsync()
+    {
+        // The scoring step has waited for the nodes that follow its announcements. A region does not say when it has finished.
+        bool hasAsked = run.Progress.Scores.HasAsked;
+        ClientId[] awaited = [.. (run.Scoring?.All ?? [])
+            .Where(site => !(hasAsked && lane.Announcer.Follows(site)) && lane.Sessions.CentresOf(site) is null)];
+        run.Progress.Scores.AwaitsReports = awaited.Length > 0;
+        Release();
+        try
+        {
+            await (awaited is [] ? Task.CompletedTask : AwaitEvaluationsAsync(awaited, run.Scoring!));
+        }
+        finally
+        {
+            run.Progress.Scores.AwaitsReports = false;
+        }
+    }
+
+    /// <summary>Waits briefly for the sites to learn of the end and fetch the last model, before the process exits.</summary>
     public async Task AwaitSitesAsync()
     {
         long began = run.Time.GetTimestamp();
         ChangeWatch heard = run.Sites.Watch();
-        while ((!_evaluating.All(lane.Announcer.HasEvaluated) || run.Sites.Decisions.ListUndecided().Length > 0)
-            && EvaluationMax - run.Time.GetElapsedTime(began) is { Ticks: > 0 } left)
+        while (run.Sites.Decisions.ListUndecided().Length > 0
+            && DecisionMax - run.Time.GetElapsedTime(began) is { Ticks: > 0 } left)
         {
             await heard.WaitAsync(left, term.Over);
         }
@@ -66,6 +88,19 @@ internal sealed class RunEnding(LeaderTerm term, Lane lane, StepContext run)
         IEnumerable<string> sites = term.Seed.Sites.Presence.All
             .Where(site => site.IsConnected).Select(site => site.Name).Except(run.Record.Excluded);
         await term.Seed.State.Handovers.WaitAsync(run.Name, hasModel ? _delivery?.Models ?? 0 : 0, sites, term.Over);
+    }
+
+    private async Task AwaitEvaluationsAsync(ClientId[] awaited, AwaitedSites scoring)
+    {
+        TimeSpan returning = scoring.FollowsFailover ? AwaitedSites.ReturnMax : TimeSpan.Zero;
+        TimeSpan limit = returning + ScoreWait.ChoosePatience(scoring.LastRound);
+        long began = run.Time.GetTimestamp();
+        ChangeWatch heard = run.Sites.Watch();
+        while (run.Time.GetElapsedTime(began) < limit
+            && scoring.KeepReachable(awaited.Where(site => !lane.Announcer.HasEvaluated(site))).Any())
+        {
+            await heard.WaitAsync(NextRequestMax, term.Over);
+        }
     }
 
     private void Log(RunEnd end, RunDelivery delivery)

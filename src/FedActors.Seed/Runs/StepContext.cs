@@ -16,6 +16,9 @@ internal sealed class StepContext(PlannedRun plan)
     /// <summary>How the run has ended; null until the leader's actor knows.</summary>
     public RunEnd? End { get; set; }
 
+    /// <summary>Null until the run has ended, and if it has no round.</summary>
+    public AwaitedSites? Scoring { get; set; }
+
     public required StepSites Sites { get; init; }
 
     public required RunAggregator Rounds { get; init; }

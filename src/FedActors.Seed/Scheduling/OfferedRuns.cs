@@ -110,14 +110,10 @@ internal sealed class OfferedRuns(LeaderTerm term, LaneFactory lanes, Action<Lif
             ("model", $"{last.Model}"), ("reason", $"{end.Reason}"), ("detail", last.Detail), ("outcome", RunFilter.WordFor(end)));
     }
 
-    /// <summary>Releases a run's sites. The task completes when the run has no pending store operations.</summary>
+    /// <summary>Releases a run's sites. The task completes when the run has its scores and no pending store operations.</summary>
     public Task ReleaseAsync(LoadedRun run)
     {
-        if (run.Open is { Abandoned: null } open)
-        {
-            open.Ending.Release();
-        }
-
+        Task scored = run.Open is { Abandoned: null } open ? open.Ending.ReleaseAndAwaitScoresAsync() : Task.CompletedTask;
         return Task.Run(async () =>
         {
             await (run.Open?.DrainAsync() ?? Task.CompletedTask);
@@ -125,6 +121,8 @@ internal sealed class OfferedRuns(LeaderTerm term, LaneFactory lanes, Action<Lif
             {
                 _seed.Results.SayEnded(run.Record.Name);
             }
+
+            await scored;
         });
     }
 

@@ -3,7 +3,7 @@ namespace FedActors.Seed.State;
 /// <summary>Tracks whether test scores of an ended run can still arrive.</summary>
 internal sealed class ScoreWait(TimeProvider time)
 {
-    // A node that does not poll for the run's steps never says that it has no scores.
+    // A region never says that it has no scores.
     private static readonly TimeSpan ReportsMax = TimeSpan.FromSeconds(5);
 
     // A node gives a run's code this long after the run has ended.
@@ -19,6 +19,9 @@ internal sealed class ScoreWait(TimeProvider time)
 
     /// <summary>Whether the scoring step is waiting for those evaluations or for their sum.</summary>
     public bool IsSumming { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }
+
+    /// <summary>Whether the run keeps its address for released sites that have not finished their evaluations.</summary>
+    public bool AwaitsReports { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }
 
     /// <summary>Returns how long to wait for sites whose last round included the scoring of a model.</summary>
     public static TimeSpan ChoosePatience(TimeSpan lastRound) => lastRound < LateMax / 2 ? ReportsMax + (2 * lastRound) : LateMax;
@@ -39,7 +42,7 @@ internal sealed class ScoreWait(TimeProvider time)
             return hasSessions ? ScoreExpectation.MaskedSum : ScoreExpectation.Nothing;
         }
 
-        return Waited < ReportsMax ? ScoreExpectation.Reports : ScoreExpectation.Nothing;
+        return AwaitsReports || Waited < ReportsMax ? ScoreExpectation.Reports : ScoreExpectation.Nothing;
     }
 }
 

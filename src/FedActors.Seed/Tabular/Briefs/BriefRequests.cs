@@ -36,7 +36,7 @@ internal sealed class BriefRequests(BriefAnnouncer run, Func<Refusal?> notLeadin
         }
         else if (Read(said, AgreementJson.Default.SiteDecision) is { Decision: not null } decision)
         {
-            // Nodes without a table also send decisions, and the run must not wait for their evaluations when it ends. So the
+            // Nodes without a table also send decisions, and the scoring step must not wait for their evaluations. So the
             // node is answered without being registered as polling.
             return Answer(HearDecision(node, decision), node.Name);
         }
@@ -44,11 +44,19 @@ internal sealed class BriefRequests(BriefAnnouncer run, Func<Refusal?> notLeadin
         {
             return Answer(HearOffer(node, offer, after), node.Name);
         }
+        else if (Read(said, AgreementJson.Default.JudgedModel) is { } judged)
+        {
+            // Nodes without a table send this too, so it does not register the node as polling either.
+            _reports.Add(node.Client!.Value, judged);
+            run.Heard.Raise();
+            return Answer(await AwaitBriefAsync(node, after, cancellation), node.Name);
+        }
         else if (HearReport(node, said) is { } problem)
         {
             return (null, problem);
         }
 
+        _reports.NoteAsker(node.Client!.Value);
         return Answer(await AwaitBriefAsync(node, after, cancellation), node.Name);
     }
 
@@ -115,16 +123,9 @@ internal sealed class BriefRequests(BriefAnnouncer run, Func<Refusal?> notLeadin
         return present;
     }
 
-    /// <summary>Takes an evaluation or a table description. Returns null unless the message is invalid.</summary>
+    /// <summary>Takes a table description. Returns null unless the message is invalid.</summary>
     private Problem? HearReport(PeerIdentity node, byte[] said)
     {
-        if (Read(said, AgreementJson.Default.JudgedModel) is { } judged)
-        {
-            _reports.Add(node.Client!.Value, judged);
-            run.Heard.Raise();
-            return null;
-        }
-
         ReportedTable told;
         try
         {

@@ -114,12 +114,14 @@ internal sealed class SiteReports(Lock gate, BriefBoard board, TimeProvider time
         }
     }
 
+    /// <summary>Records that a node polls for the run's steps.</summary>
+    public void NoteAsker(ClientId node) => gate.Read(() => _askers.Add(node));
+
     /// <summary>Records a request for the brief. Returns the node's description, or null if it has sent none.</summary>
     public ReportedTable? NotePoll(ClientId node, string site)
     {
         lock (gate)
         {
-            _askers.Add(node);
             return _told.GetValueOrDefault(node) is { ReadsSchema: true } told
                 ? _told[node] = told with { Site = site, HeardAt = time.GetTimestamp() } : null;
         }

@@ -19,9 +19,11 @@ internal sealed class TableEvidence
         }
 
         FederationOptions grown = StoredColumns.Grow(begun, result.Last?.Added);
-        return result.AddScores(sites, grown, model => new NetworkFit(
-            model.IsFinal ? AddChecks(model, grown, StoredChecks.Load(result.Store, result.Run)) : model,
-            () => result.Last is { } last ? MeasureReliance(last, model.Card, result.Store) : null).Complete());
+        var checks = new Lazy<SiteChecks>(() => StoredChecks.Load(result.Store, result.Run));
+        ModelFacts Complete(ModelFacts model) => new NetworkFit(
+            model.IsFinal ? AddChecks(model, grown, checks.Value) : model,
+            () => result.Last is { } last ? MeasureReliance(last, model.Card, result.Store) : null).Complete();
+        return result.AddScores(sites, grown, Complete, () => checks.Value.SumProblem);
     }
 
     private static ModelFacts AddChecks(ModelFacts model, FederationOptions options, SiteChecks checks) => model with

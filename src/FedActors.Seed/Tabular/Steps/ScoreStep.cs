@@ -6,9 +6,9 @@ namespace FedActors.Seed.Tabular.Steps;
 /// </summary>
 internal sealed class ScoreStep(StepContext run, RunTables tables) : IRunStep
 {
-    // The timeouts for the sites' evaluations; evaluating a million rows takes seconds. Once a quorum has reported, the wait is
-    // extended only by the time spent so far, because the remaining sites may have exited when the run ended.
-    private static readonly TimeSpan EvaluateMax = TimeSpan.FromMinutes(1), ReturnMax = TimeSpan.FromSeconds(10);
+    // The timeouts for the sites' evaluations; evaluating a million rows takes seconds. Once a quorum has reported, only
+    // connected sites are worth a long wait, because the others may have exited when the run ended.
+    private static readonly TimeSpan EvaluateMax = TimeSpan.FromMinutes(1), ReturnMax = AwaitedSites.ReturnMax;
     private static readonly TimeSpan OthersMin = TimeSpan.FromSeconds(3), AddMax = TimeSpan.FromSeconds(30);
 
     private static readonly Refusal ScoresFirst = new(
@@ -27,7 +27,7 @@ internal sealed class ScoreStep(StepContext run, RunTables tables) : IRunStep
             if (run.Options.Run.Encryption is not null && run.End is { IsPartial: true }
                 && run.Record.End?.SitesLeft < Math.Max(run.Options.Run.ScoringSitesMin, run.Options.Run.MaskedSitesMin))
             {
-                LogUnknown("too few sites are left for a masked sum");
+                GiveUp("too few sites are left for a masked sum");
             }
             else if (IsDue(run.Store, run.Options, run.End!))
             {
@@ -36,7 +36,7 @@ internal sealed class ScoreStep(StepContext run, RunTables tables) : IRunStep
         }
         catch (Exception error) when (error is not StoreException && !cancellation.IsCancellationRequested)
         {
-            LogUnknown(error.Message);
+            GiveUp($"the masked sum has failed: {error.Message.TrimEnd('.')}");
         }
         finally
         {
@@ -50,20 +50,19 @@ internal sealed class ScoreStep(StepContext run, RunTables tables) : IRunStep
     {
         // A node whose script loads its own data does not poll for the run's steps, but it can still take part if the run sums
         // script metrics.
-        ClientId[] connected = [.. run.Sites.InSession];
+        IReadOnlyList<ClientId> expected = run.Scoring!.All;
         bool isMasked = run.Options.Run.Encryption is not null;
         bool asksAll = (isMasked && last.Metrics.TestedSites is not null) || HasInheritedTables();
-        ClientId[] sites = [.. connected.Where(site => asksAll || tables.Reports.IsAsking(site))];
-        if (sites.Length == 0 && (connected.Length > 0 || !isMasked))
+        ClientId[] sites = [.. expected.Where(site => asksAll || tables.Reports.IsAsking(site))];
+        if (sites.Length == 0 && (expected.Count > 0 || !isMasked))
         {
             return;
         }
 
         (run.Progress.Scores.HasAsked, run.Progress.Scores.IsSumming) = (true, true);
-        IReadOnlyDictionary<ClientId, JudgedModel> evaluated =
-            await EvaluateAsync(sites, last.ClosedAt - last.StartedAt, cancellation);
+        IReadOnlyDictionary<ClientId, JudgedModel> evaluated = await EvaluateAsync(sites, run.Scoring, cancellation);
         (string, JudgedModel)[] named = [.. evaluated.Select(site => (run.Sites.NameOf(site.Key), site.Value))];
-        StoredChecks.Save(run.Store, run.Name, StoredChecks.Load(run.Store, run.Name).Add(named));
+        StoredChecks.Save(run.Store, run.Name, StoredChecks.Load(run.Store, run.Name).Add(named) with { SumProblem = null });
         if (!isMasked && sites.Length < SecAggSetting.CohortMin)
         {
             // So few sites report singly. The wait has kept the next run from replacing this one before they did.
@@ -72,26 +71,33 @@ internal sealed class ScoreStep(StepContext run, RunTables tables) : IRunStep
 
         int exported = (last.Best?.Round ?? last.Round).Value;
         var sum = ScoreSum.Plan(run.Options.Run, evaluated, run.Store.Reports.Of(run.Name), exported);
+        ClientId[] missing = [.. sites.Except(evaluated.Keys)];
         if (sum.Problem is null)
         {
             await AddAsync(last, sum, cancellation);
         }
-        else if (sum.Cohort.Count > 0 || (isMasked && !sites.All(evaluated.ContainsKey)))
+        else if (sum.Cohort.Count >= run.Options.Run.ScoringSitesMin)
         {
+            GiveUp(sum.Problem);
+        }
+        else if (isMasked && missing.Length > 0)
+        {
+            GiveUp($"{sum.Problem}. {NameSome(missing)} did not answer when the run ended");
+        }
+        else if (sum.Cohort.Count > 0)
+        {
+            // The other sites have no scores to give, for one of the reasons that the run's summary lists.
             LogUnknown(sum.Problem);
         }
     }
 
-    /// <summary>Whether an earlier leader agreed on the schema. Nodes that have trained since have not polled this one.</summary>
-    private bool HasInheritedTables() => tables.Columns is { Schema: not null }
+    /// <summary>Whether an earlier leader began a run on tables. Nodes that train do not poll a new leader.</summary>
+    private bool HasInheritedTables() => run.Options.Data.Source == DataSource.Declared
         && run.Store.ReadEntries(run.Name, 1, 1)[0].Open(run.Store.Name).Epoch != run.Lease.Epoch;
 
-    /// <param name="sites">
-    /// The nodes that were in the run when it ended; empty if this seed node became the leader afterwards.
-    /// </param>
-    /// <param name="lastRound">The last round's duration, which bounds the time to download the model.</param>
+    /// <param name="sites">The nodes to wait for; empty if none was there when the run ended.</param>
     private async Task<IReadOnlyDictionary<ClientId, JudgedModel>> EvaluateAsync(
-        ClientId[] sites, TimeSpan lastRound, CancellationToken cancellation)
+        ClientId[] sites, AwaitedSites scoring, CancellationToken cancellation)
     {
         RunOptions options = run.Options.Run;
         ChangeWatch heard = run.Sites.Watch();
@@ -106,20 +112,23 @@ internal sealed class ScoreStep(StepContext run, RunTables tables) : IRunStep
         TimeSpan limit = sites.Length == 0 ? ReturnMax
             : (options.Local.WantsMetrics || options.IsEvaluation) && options.Deadline > EvaluateMax ? options.Deadline
             : EvaluateMax;
+
+        // The deadline can be hours, which is worth waiting only for a site that is still connected.
+        TimeSpan absenceMax = isMasked && !scoring.FollowsFailover ? EvaluateMax : OthersMin;
         while (true)
         {
             IReadOnlyDictionary<ClientId, JudgedModel> results = tables.Reports.Judged;
             TimeSpan passed = run.Time.GetElapsedTime(began);
             if (isMasked && results.Count >= options.UploadsMin && !hasQuorum && !options.IsEvaluation)
             {
-                (hasQuorum, limit) = (true, passed + (passed > OthersMin ? passed : OthersMin));
+                (hasQuorum, absenceMax) = (true, passed + (passed > OthersMin ? passed : OthersMin));
+                limit = absenceMax > EvaluateMax ? absenceMax : EvaluateMax;
             }
 
-            // The deadline can be hours, which is worth waiting only for a site that is still connected.
-            bool needsConnection = passed >= limit || passed >= (isMasked ? EvaluateMax : OthersMin);
-            TimeSpan left = (passed < limit ? limit : limit + lastRound) - passed;
+            bool needsConnection = passed >= limit || passed >= absenceMax;
+            TimeSpan left = (passed < limit ? limit : limit + scoring.LastRound) - passed;
             if ((sites.Length > 0 && sites.All(results.ContainsKey)) || left <= TimeSpan.Zero
-                || (needsConnection && !IsAnyConnected(sites.Except(results.Keys))))
+                || (needsConnection && !scoring.KeepReachable(sites.Except(results.Keys)).Any()))
             {
                 return results;
             }
@@ -127,7 +136,7 @@ internal sealed class ScoreStep(StepContext run, RunTables tables) : IRunStep
             if (passed >= ReturnMax && sites.Length > 0 && !hasReported)
             {
                 hasReported = true;
-                string awaited = string.Join(", ", sites.Except(results.Keys).Take(5).Select(run.Sites.NameOf));
+                string awaited = NameSome(sites.Except(results.Keys));
                 run.Log.Event(LogLevel.Information, "waiting",
                     $"run {run.Name}: waiting for sites to evaluate the last model, among them {awaited}", ("run", run.Name));
             }
@@ -136,8 +145,7 @@ internal sealed class ScoreStep(StepContext run, RunTables tables) : IRunStep
         }
     }
 
-    private bool IsAnyConnected(IEnumerable<ClientId> sites) => run.Sites.Directory.Presence.All
-        .Where(site => site.IsConnected).Select(site => site.Name).Intersect(sites.Select(run.Sites.NameOf)).Any();
+    private string NameSome(IEnumerable<ClientId> sites) => string.Join(", ", sites.Take(5).Select(run.Scoring!.NameOf));
 
     private async Task AddAsync(RoundRecord last, ScoreSum sum, CancellationToken cancellation)
     {
@@ -148,10 +156,13 @@ internal sealed class ScoreStep(StepContext run, RunTables tables) : IRunStep
         AggregatorHost host = run.Rounds.Start(run.Rounds.OptionsFor(scores, AddingRun.TaskOf(scores)),
             node => sum.Cohort.ContainsKey(node.Client!.Value) ? null : ScoresFirst);
         run.Sites.Announce(new TableStage.AddingScores(scores.Name, IsOfMetricsOnly: !sum.Shape.HasScores, sum.HasPowers));
-        RunEnd end = await host.Result.WaitAsync(AddMax, cancellation);
+        await ((Task)host.Result).WaitAsync(AddMax, cancellation).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        cancellation.ThrowIfCancellationRequested();
+        RunEnd end = host.Result.IsCompleted ? await host.Result
+            : throw new IOException($"the sites did not complete it within {Figures.Seconds(AddMax.TotalSeconds)}");
         if (end.Reason != RunEndReason.RoundsDone || StoredColumns.Read(run.Store, end.Model) is not { } totals)
         {
-            throw new IOException($"summing the scores ended early: {end.Detail}");
+            throw new IOException($"it ended early: {end.Detail}");
         }
 
         if (run.Options.Run.Encryption is null)
@@ -202,6 +213,13 @@ internal sealed class ScoreStep(StepContext run, RunTables tables) : IRunStep
     /// <summary>Returns the summed metrics of the sites' scripts, or null if they have not been summed.</summary>
     private static PooledMetrics? NamedScores(FederationStore store, string run) =>
         store.LastEntry(run)?.Open(store.Name) is { } last ? StoredScores.NamedOf(last, store) : null;
+
+    /// <summary>Keeps the reason for the run's summary, which cannot tell it from the sites' reports.</summary>
+    private void GiveUp(string reason)
+    {
+        StoredChecks.Save(run.Store, run.Name, StoredChecks.Load(run.Store, run.Name) with { SumProblem = reason });
+        LogUnknown(reason);
+    }
 
     private void LogUnknown(string reason) => run.Log.Event(LogLevel.Warning, "model",
         $"run {run.Name}: the last model's metrics over all sites are unavailable: {reason}",

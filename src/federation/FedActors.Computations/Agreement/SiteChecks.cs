@@ -20,6 +20,10 @@ internal sealed record SiteChecks(Dictionary<string, ColumnMagnitude[]> Magnitud
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public Confirmation[]? Confirmations { get; init; }
 
+    /// <summary>Why the masked sum of the scores did not take place, as a clause; null if nothing prevented it.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? SumProblem { get; init; }
+
     public static SiteChecks Collect(IReadOnlyList<(string Site, SiteTable Table)> sites) =>
         new(sites.ToDictionary(site => site.Site, site => site.Table.ListMagnitudes()), [])
         {

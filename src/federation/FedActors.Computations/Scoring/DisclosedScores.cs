@@ -91,13 +91,14 @@ internal sealed class DisclosedScores
     }
 
     /// <summary>Summarises the exported model from the source that covers the most sites.</summary>
+    /// <param name="sumProblem">What has prevented the masked sum, as a clause; null if nothing is known.</param>
     /// <returns>Null if the sites hold no test rows of their own, as with generated and published data.</returns>
-    public ModelSummary? Summarise(FederationOptions run, CentresSummary sites)
+    public ModelSummary? Summarise(FederationOptions run, CentresSummary sites, string? sumProblem = null)
     {
         Source?[] counts = [ReadMaskedSum(), PoolCounts(run.Model)];
         if (Combine(counts.OfType<Source>().MaxBy(source => source.Sites), PoolAccuracies(), sites.TookPart) is not { } widest)
         {
-            return ExplainAbsence(run, sites);
+            return ExplainAbsence(run, sites, sumProblem);
         }
 
         return widest.Summary.Covering(widest.Sites, Math.Max(1, sites.TookPart), CausesOfNoScore) with
@@ -136,7 +137,7 @@ internal sealed class DisclosedScores
         return accuracies with { Summary = both };
     }
 
-    private static ModelSummary? ExplainAbsence(FederationOptions run, CentresSummary sites)
+    private static ModelSummary? ExplainAbsence(FederationOptions run, CentresSummary sites, string? sumProblem)
     {
         if (sites.IsOfCentresOnly)
         {
@@ -163,7 +164,8 @@ internal sealed class DisclosedScores
             return ModelSummary.None("the privacy budget does not pay for one. Each site's own score is in its node's log");
         }
 
-        return ModelSummary.None($"too few sites gave scores. {(run.Model.IsAdapted ? CausesOfClient : CausesOfNoScore)}");
+        string causes = run.Model.IsAdapted ? CausesOfClient : CausesOfNoScore;
+        return ModelSummary.None(sumProblem ?? $"too few sites gave scores. {causes}");
     }
 
     private static CentreRow WithholdScores(CentreRow row) =>

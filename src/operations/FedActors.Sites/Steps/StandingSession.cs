@@ -23,7 +23,7 @@ internal sealed class StandingSession(RunGuard run)
             {
                 HasServed = hasServed, EndsForScores = hasScript,
             };
-            SiteScores? scores = await StepSessions.RunAsync(run, plan, new SessionTerms(gate));
+            SiteScores? scores = await StepSessions.RunAsync(run, plan, new SessionTerms(gate) { ReportsEvaluation = true });
 
             // An open gate means that the leader asks for the masked sum of test scores.
             if (gate.NeedsOtherScript || (hasScript && !gate.Closed.IsCompleted) || run.Host.Stopping.IsCancellationRequested)

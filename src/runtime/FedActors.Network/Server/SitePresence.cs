@@ -154,6 +154,8 @@ internal sealed record SeenNode(SiteName Site, DateTimeOffset FirstSeen)
     /// <summary>Whether the node would learn of a new run. A connection for cluster messages does not show that.</summary>
     public bool AsksForRuns { get; init; }
 
+    public bool IsPresent => IsConnected && AsksForRuns;
+
     /// <summary>How the node has departed; null while it is present.</summary>
     public Departure? Departure { get; init; }
 
