@@ -1,3 +1,6 @@
+using FedActors.Analyses.Results;
+using FedActors.Analyses.Scores;
+using FedActors.Reports.Tabular.Studies;
 using Shared;
 
 namespace FedActors.Cli.Tests;
@@ -34,6 +37,21 @@ public sealed class OwnModelTests : IDisposable
             Directory.GetFiles(_directory["study"], "*", SearchOption.AllDirectories)
                 .Where(file => File.ReadAllText(file).Contains("squaredErrorOwn", StringComparison.Ordinal))
                 .Select(Path.GetDirectoryName).Order());
+    }
+
+    [Fact]
+    public void The_brief_summary_advises_no_combined_model_without_scores()
+    {
+        var unscored = new AnalysisResult("Was it worth joining?")
+        {
+            Name = TestComparison.Name, Kind = OwnModelComparison.Kind, Assessment = new(SiteModelKind.Combined),
+            Method = "Nothing is recommended.",
+        };
+
+        string brief = string.Join(' ', SiteComparisons.Summarise([new("a", unscored), new("b", unscored)]));
+
+        Assert.Contains("a, b: Nothing is recommended.", brief, StringComparison.Ordinal);
+        Assert.DoesNotContain("Use the", brief, StringComparison.Ordinal);
     }
 
     [Theory]

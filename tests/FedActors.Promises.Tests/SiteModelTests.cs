@@ -23,11 +23,38 @@ public sealed class SiteModelTests
         SiteModelResult site = Train(Stays, Draw(1, rows, level, slope)).GetSiteModel("own", Token);
 
         Assert.InRange(Measure(site.Model, Draw(2, 2000, level, slope)), 0.9, 1 + (8.0 / rows) + 0.02);
-        Assert.StartsWith("Use the combined model", site.Assessment.Method, StringComparison.Ordinal);
+        string advice = rows > 40 ? "Use the combined model" : "Without scores, no model is recommended";
+        Assert.StartsWith(advice, site.Assessment.Method, StringComparison.Ordinal);
 
         // A site of 40 rows has too few test rows, and only the global model has learnt its other rows.
         Assert.Equal(rows > 40, site.Assessment.Method!.Contains("own model predicts its rows better", StringComparison.Ordinal));
         Assert.Equal(rows > 40, site.Assessment is not { Tables: null, Statistics: null });
+    }
+
+    [Fact]
+    public void The_recommended_model_is_the_best_in_the_table_or_the_text_says_why_not()
+    {
+        Site[] sites = [.. Enumerable.Range(0, 12).Select(at => Site.From($"s{at}", Draw(at, 120 + (30 * at), level: at % 2)))];
+        RunResult result = Run(Stays, sites);
+
+        var verdicts = sites.Select(site => result.GetSiteModel(site.Name, Token).Assessment).Select(review =>
+        {
+            SiteModelKind best = review.Assessment!.Recommended;
+            string kind = best is SiteModelKind.Global ? "Federated" : $"{best}";
+            double least = ((string[])["Own", "Federated", "Combined"]).Min(each => review.Statistics![$"squaredError{each}"]);
+            return (Trails: review.Statistics![$"squaredError{kind}"] > least, review.Method);
+        }).ToLookup(site => site.Trails, site => site.Method!.Contains("has a better score", StringComparison.Ordinal));
+
+        Assert.Equal([true], verdicts[true].Distinct());
+        Assert.Equal([false], verdicts[false].Distinct());
+    }
+
+    [Fact]
+    public void A_regression_without_test_rows_recommends_no_model()
+    {
+        RunResult result = Train(Job.Glm("Days ~ Age", GlmFamily.Gaussian), Draw(1, 300));
+
+        Assert.StartsWith("Without scores, no model is recommended.", result.GetSiteModel("own", Token).Assessment.Method);
     }
 
     [Fact]

@@ -101,7 +101,10 @@ internal static class OwnModelComparison
             double most = first.Direction > 0 ? 1 : double.PositiveInfinity;
             Interval difference = ScoreIntervals.Normal(first.Value - second.Value, variance, -most, most);
             int sign = first.Direction * (difference.Lower > 0 ? 1 : difference.Upper < 0 ? -1 : 0);
-            scores.Add(new(first.Key, first.Label, first.Value, second.Value, difference, sign));
+            scores.Add(new(first.Key, first.Label, first.Value, second.Value, difference, sign)
+            {
+                IsFirstAhead = first.Direction * (first.Value - second.Value) > 0,
+            });
         }
 
         return [.. scores];

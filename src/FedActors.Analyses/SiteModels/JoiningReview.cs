@@ -13,6 +13,8 @@ internal sealed class JoiningReview(ModelRows rows, RowSplit split, OwnFit own, 
     // Nearly equal models differ clearly by trifles, so the squared error must also fall by this share.
     private const double GainMin = 0.05;
 
+    private const string Unscored = "Without scores, no model is recommended. The site's model file is the combined model.";
+
     private readonly int _classes = rows.Model.Schema.Label.Classes.Count;
 
     /// <summary>Whether the run has monotone constraints, which only the global model keeps.</summary>
@@ -32,8 +34,13 @@ internal sealed class JoiningReview(ModelRows rows, RowSplit split, OwnFit own, 
     {
         Trial? tested = PredictTestRows();
         (SiteModelKind best, string why) = Recommend(tested);
-        AnalysisResult result = Create(new(best), $"{why} {DescribeGlobal(tested)}".TrimEnd());
-        result = result with { Warnings = [.. ListWarnings(tested)] };
+        string?[] sentences = [why, tested is null ? null : ExplainLead(tested, best), DescribeGlobal(tested)];
+        AnalysisResult result = Create(new(best), string.Join(' ', sentences.OfType<string>()));
+        result = result with
+        {
+            Method = tested is null && best == SiteModelKind.Combined ? Unscored : result.Method,
+            Warnings = [.. ListWarnings(tested)],
+        };
         if (tested is null)
         {
             return result;
@@ -58,12 +65,33 @@ internal sealed class JoiningReview(ModelRows rows, RowSplit split, OwnFit own, 
         Method = $"Use the {$"{assessment.Recommended}".ToLowerInvariant()} model. {why}",
     };
 
-    private static string DescribeGlobal(Trial? tested) => tested?.GlobalAgainstOwn[^1].Sign switch
+    private static string? DescribeGlobal(Trial? tested) => tested?.GlobalAgainstOwn[^1].Sign switch
     {
         > 0 => "The global model predicts this site's rows better than the site's own model.",
         < 0 => "This site's own model predicts its rows better than the global model.",
-        _ => "",
+        _ => null,
     };
+
+    /// <summary>Says why the recommended model is not the best in every row of the table. Returns null if it is.</summary>
+    private string? ExplainLead(Trial tested, SiteModelKind best)
+    {
+        HeldOut[] others = [.. Enumerable.Except([tested.Own, tested.Global, tested.Combined], [tested.Find(best)])];
+        if (IsConstrained || !others.SelectMany(other => tested.Pair(other, tested.Find(best))).Any(score => score.IsFirstAhead))
+        {
+            return null;
+        }
+
+        bool lacksClasses = own.Classes.Length < _classes && tested.Beats(tested.Own, tested.Find(best));
+        string reason = (lacksClasses, IsDecisive()) switch
+        {
+            (true, _) => "the own model does not know all classes",
+            (_, false) => "the rows are too few to decide",
+            _ => $"its squared error is not clearly lower by at least {100 * GainMin:0} %",
+        };
+        return $"Another model has a better score on the test rows, but {reason}.";
+    }
+
+    private bool IsDecisive() => CaseCount.Count(rows, split, split.Test).EffectivePeople >= DecidingPeopleMin;
 
     private (SiteModelKind Best, string Why) Recommend(Trial? tested)
     {
@@ -73,24 +101,22 @@ internal sealed class JoiningReview(ModelRows rows, RowSplit split, OwnFit own, 
             return (SiteModelKind.Global, "It is the only one that keeps the run's monotone constraints.");
         }
 
-        if (tested is not null && CaseCount.Count(rows, split, split.Test).EffectivePeople >= DecidingPeopleMin)
+        if (tested is not null && IsDecisive())
         {
-            if (tested.BeatsBlend(tested.Global))
+            bool ownWins = own.Classes.Length == _classes && tested.Beats(tested.Own, tested.Combined);
+            if (tested.Beats(tested.Global, tested.Combined) && !(ownWins && tested.Beats(tested.Own, tested.Global)))
             {
                 return (SiteModelKind.Global, Wins);
             }
 
-            if (own.Classes.Length == _classes && tested.BeatsBlend(tested.Own))
+            if (ownWins)
             {
                 return (SiteModelKind.Own, Wins);
             }
         }
 
-        string why =
-            $"It gives the global model a weight of {100 * blend.GlobalWeight:0} %, after shifting it to this site's level.";
-        bool trails = tested is not null && (tested.LeadsBlend(tested.Global) || tested.LeadsBlend(tested.Own));
         return (SiteModelKind.Combined,
-            trails ? $"{why} Another model scores better on the test rows, but they do not show a clear lead." : why);
+            $"It gives the global model a weight of {100 * blend.GlobalWeight:0} %, after shifting it to this site's level.");
     }
 
     private IEnumerable<string> ListWarnings(Trial? tested)
@@ -135,9 +161,14 @@ internal sealed class JoiningReview(ModelRows rows, RowSplit split, OwnFit own, 
 
         public PairedScore[] Pair(HeldOut first, HeldOut second) => OwnModelComparison.Pair(first, second, People);
 
-        public bool LeadsBlend(HeldOut other) => Pair(other, Combined)[^1] is var error && error.First < error.Second;
+        public HeldOut Find(SiteModelKind kind) => kind switch
+        {
+            SiteModelKind.Own => Own,
+            SiteModelKind.Global => Global,
+            _ => Combined,
+        };
 
-        public bool BeatsBlend(HeldOut other) =>
-            Pair(other, Combined)[^1] is { Sign: > 0 } error && error.First < (1 - GainMin) * error.Second;
+        public bool Beats(HeldOut first, HeldOut second) =>
+            Pair(first, second)[^1] is { Sign: > 0 } error && error.First < (1 - GainMin) * error.Second;
     }
 }

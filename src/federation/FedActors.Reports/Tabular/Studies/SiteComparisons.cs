@@ -28,7 +28,7 @@ internal static class SiteComparisons
         string[] advice =
         [
             .. from site in sites
-               where site.Result.Assessment is not null
+               where site.Result.Assessment is not null && !IsUnscoredBlend(site)
                group site.Site by site.Result.Assessment!.Recommended into same
                select $"Use the {SettingType.Kebab(same.Key)} model at {NameSites(same, BriefSitesMax)}.",
         ];
@@ -43,6 +43,9 @@ internal static class SiteComparisons
             .. GroupRemarks(sites, site => site.Warnings ?? [], BriefSitesMax),
         ];
     }
+
+    private static bool IsUnscoredBlend(SiteComparison site) =>
+        site.Result is { Assessment.Recommended: SiteModelKind.Combined, Tables: null };
 
     private static string GetHeading(bool hasScores) =>
         hasScores ? "Was it worth joining? The models on each site's test rows:" : "Was it worth joining?";
