@@ -64,9 +64,7 @@ internal static class DecisionCommands
             _ when ofRun.Length == 0 => throw Refusal(
                 $"no run is named '{name}', and no digest starts with it ({PrefixDigitsMin} or more digits are needed).", all),
             _ when verdict == Verdict.Withdrawn => throw Refusal($"run '{name}' has no approved request to withdraw.", ofRun),
-
-            // The site's refusal may have ended the run, which the operator can resume after the approval.
-            _ when verdict == Verdict.Approved && ofRun[^1] is { Decision: not null, IsApproved: false } refused => refused,
+            _ when verdict == Verdict.Approved && ofRun[^1].IsLastRefusal(ofRun) => ofRun[^1],
             _ => throw Refusal($"run '{name}' has no current request; specify an earlier one by its digest.", ofRun),
         };
     }

@@ -55,6 +55,25 @@ public sealed partial class SitePageTests : IDisposable
     }
 
     [Fact]
+    public async Task A_steward_takes_back_a_rejection_that_has_ended_the_run_unless_the_run_has_changed_since()
+    {
+        SiteRequest request = _site.Submit(Request("heart", "age >= 18"));
+        await PressAsync(await _browser.GetStringAsync(_link, Stop), "reject");
+        _site.Approvals.ClearCurrent();
+        string page = await GetAsync("/site");
+        Says(page, "rejected by weber", ">Approve<", "its operator can resume");
+
+        _site.Submit(Request("heart", "age >= 90"));
+        Assert.Equal(HttpStatusCode.Conflict, (await PressAsync(page, "approve")).StatusCode);
+        Assert.DoesNotContain("its operator can resume", await GetAsync("/site"), StringComparison.Ordinal);
+
+        _site.Submit(request);
+        _site.Approvals.ClearCurrent();
+        await PressAsync(await GetAsync("/site"), "approve");
+        Assert.Equal(Verdict.Approved, _site.VerdictOn(request));
+    }
+
+    [Fact]
     public async Task A_steward_reads_code_as_text_and_approves_it_on_the_page()
     {
         SiteRequest first = _site.Bring("one", "rate = 1");

@@ -123,7 +123,8 @@ internal sealed class SitePage(SiteRecords site, string name, string federation,
     /// <returns>The reason why the decision was not recorded, or null on success.</returns>
     private string? Decide(IFormCollection form)
     {
-        RequestStatus? request = site.Requests().FirstOrDefault(request => request.Digest == form["digest"]);
+        IReadOnlyList<RequestStatus> requests = site.Requests();
+        RequestStatus? request = requests.FirstOrDefault(request => request.Digest == form["digest"]);
         Verdict? wanted = $"{form["verdict"]}" switch
         {
             "approve" => Verdict.Approved, "reject" => Verdict.Rejected, "withdraw" => Verdict.Withdrawn, _ => null,
@@ -134,7 +135,8 @@ internal sealed class SitePage(SiteRecords site, string name, string federation,
             return "enter your name and press one of the buttons.";
         }
 
-        if (request is null || (verdict != Verdict.Withdrawn && !request.IsCurrent))
+        bool revisesRefusal = verdict == Verdict.Approved && request?.IsLastRefusal(requests) == true;
+        if (request is null || (verdict != Verdict.Withdrawn && !request.IsCurrent && !revisesRefusal))
         {
             return "the request that you saw has changed or ended. Read the current request before you decide.";
         }

@@ -130,6 +130,9 @@ internal sealed record SitePageView(
         <details{If(Code.ContainsKey(status.Digest), $" open")}>
         <summary>{Badge(status)} <b>{NameOf(status)}</b> <code>{status.ShortDigest}</code>
         <span class="soft">{status.Standing}</span></summary>{Summary(status)}{CodeOf(status)}</details>
+        {If(status.IsLastRefusal(Requests), $"""
+            <p class="soft">If you approve it now, its operator can resume or repeat the run.</p>{Form(status)}
+            """)}
         {If(status.IsApproved && Token is not null, Form(status))}
         """;
 

@@ -48,6 +48,14 @@ internal sealed record RequestStatus(SiteRequest? Request, string Digest, bool I
     public bool Allows(Verdict verdict) => verdict != Verdict.Withdrawn || IsApproved;
 
     /// <summary>
+    /// Whether the site has refused this request, and the run has sent no later one. The refusal may have ended the run, which
+    /// its operator can resume after an approval.
+    /// </summary>
+    /// <param name="all">All requests, oldest first.</param>
+    public bool IsLastRefusal(IEnumerable<RequestStatus> all) =>
+        Decision is not null && !IsApproved && all.Last(other => other.Run == Run).Digest == Digest;
+
+    /// <summary>
     /// Returns the summary headings whose text differs from <see cref="Earlier"/>, with their earlier text. Changed row counts
     /// are ignored.
     /// </summary>
