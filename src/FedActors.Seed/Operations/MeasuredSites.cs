@@ -34,6 +34,8 @@ internal sealed class MeasuredSites(SeedState state, RunCatalog runs, SiteDirect
         {
             SteerCommand = command, Excluded = excluded, AsksQueries = OptionsOf(run) is { Kind.TrainsInRounds: false },
             FindWork = site => findWork?.Invoke(site), Failures = record?.Failures, Machines = view,
+            Connected = [.. directory.Presence.Nodes.Where(node => node.IsPresent && record?.End is null)
+                .Select(node => node.Site.Name)],
         };
 
         // A newcomer that the run has refused is not absent, and has a finding of its own.

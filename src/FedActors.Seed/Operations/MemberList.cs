@@ -95,8 +95,7 @@ internal sealed class MemberList(SeedState state, RunCatalog runs, Participation
         string doing = asked?.StateOf(client) ?? (holding?.Progress.RunId is { } other
             ? MemberStates.Busy(sees(other) ? $"run {other}" : "another run")
             : anySession is not null ? MemberStates.Connected : betweenRuns);
-        long? examples = session?.Examples is { } told and not UpdateNote.ExamplesOpen ? told
-            : part?.Examples > 0 ? part?.Examples : null;
+        long? examples = ChooseExamples(session?.Examples, part?.Examples);
         (long refused, string? reason) = hub?.RefusedOf(client) ?? default;
         MemberRun[] concurrent =
         [
@@ -112,6 +111,14 @@ internal sealed class MemberList(SeedState state, RunCatalog runs, Participation
             ConcurrentRuns = concurrent.Length > 0 ? concurrent : null,
         };
     }
+
+    /// <summary>The session of a sum of scores states a weight of 1, which must not replace the rows that have trained.</summary>
+    private static long? ChooseExamples(long? told, long? counted) => (told, counted) switch
+    {
+        (null or 1 or UpdateNote.ExamplesOpen, > 0) => counted,
+        (UpdateNote.ExamplesOpen, _) => null,
+        _ => told,
+    };
 
     /// <summary>An active run with a snapshot of its sessions.</summary>
     private sealed record Lane(RunProgress Progress, Dictionary<ClientId, SessionRow> Sessions)

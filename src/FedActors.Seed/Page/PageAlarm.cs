@@ -4,12 +4,17 @@ namespace FedActors.Seed.Page;
 /// <param name="Next">Null if the run's own advice, which the dashboard shows above, covers the alarm.</param>
 internal sealed record PageAlarm(string Cause, string Concerns, string? Next)
 {
-    private const int NamedMax = 5;
+    private const int NamedMax = 5, LeftOutMax = 3;
 
     public static PageAlarm Of(Alarm alarm) => new(alarm.Cause, alarm.Concerns, alarm.Next);
 
-    public static PageAlarm Of(SiteShare site) =>
-        new($"Site {site.Name} is mostly left out of the model.", $"Site {site.Finding}.", site.Fix!);
+    /// <summary>Returns an alarm for the first sites that are mostly left out of the model, unless they are joining.</summary>
+    public static IEnumerable<PageAlarm> ListLeftOut(IReadOnlyList<SiteShare>? account, IReadOnlyList<PageSite> sites) =>
+        ParticipationReport.Findings(account).Where(site => site is { IsLeftOut: true, Missed: > 1 })
+            .ExceptBy(sites.Where(site => site.Status == SiteStatus.Joining).Select(site => site.Client), site => site.Centre)
+            .Take(LeftOutMax)
+            .Select(site =>
+                new PageAlarm($"Site {site.Name} is mostly left out of the model.", $"Site {site.Finding}.", site.Fix));
 
     /// <summary>Returns one alarm for all sites that are silent or have dropped out, or none.</summary>
     public static PageAlarm[] ListMissing(RunStatus run, IReadOnlyList<PageSite> sites, LocalNodes? local = null)
@@ -23,7 +28,9 @@ internal sealed record PageAlarm(string Cause, string Concerns, string? Next)
         string impact = run switch
         {
             { AwaitsSilentSite: true } => "The round is waiting for a silent site",
-            { Phase: RunPhase.Collecting, Detail: null } => $"Rounds continue without {(missing.Length > 1 ? "them" : "it")}",
+            { Phase: RunPhase.Paused } => "The run is paused",
+            { Phase: RunPhase.Collecting or RunPhase.Closing, IsFailing: false, WaitsFor: null } =>
+                $"Rounds continue without {(missing.Length > 1 ? "them" : "it")}",
             _ => "No round is completing",
         };
         string fix = local?.AdviseRestore([.. missing.Select(site => site.Name)]).Render(run.RunId) ?? AdviseRestart(missing);

@@ -119,7 +119,8 @@ internal sealed class RunPage(SeedView view, RunProgress shown, InactiveRuns ina
 
         try
         {
-            IReadOnlyList<MemberRow> members = view.Members(shown.RunId) ?? [];
+            // Nodes report only to the leader, so a standby knows neither their states nor their machines.
+            IReadOnlyList<MemberRow> members = status.Standing == "following" ? [] : view.Members(shown.RunId) ?? [];
             TimelineView? timeline = status.Run is { MeasuresSites: true, IsDeleted: false } ? TimelineOf(members) : null;
             members = IsInactive ? [.. members.Where(member => shown.HasEnded && member.Asked != 0)] : members;
             if (status.Run is { } run)
@@ -141,7 +142,7 @@ internal sealed class RunPage(SeedView view, RunProgress shown, InactiveRuns ina
                 Timeline = timeline,
                 Late = [.. timeline?.Timeline.Rows.Where(row => row.IsLate && !shown.HasEnded).Select(row => row.Site) ?? []],
                 Shares = namesCause ? view.Measured.Shares(shown.RunId) : shares, OperatorShares = shares, Queued = queued,
-                Nodes = IsInactive ? null : PageNodes.Create(view.Machines.Describe(members, shown.Meter?.Fleet, shares)),
+                Nodes = IsInactive ? null : ListNodes(members, shares),
                 Inactive = inactive.Refresh(status),
             };
         }
@@ -151,6 +152,10 @@ internal sealed class RunPage(SeedView view, RunProgress shown, InactiveRuns ina
             return Stale();
         }
     }
+
+    /// <summary>The table shows the nodes as they are now, and an ended run has no straggler.</summary>
+    private PageNodes? ListNodes(IReadOnlyList<MemberRow> members, IReadOnlyList<SiteShare>? shares) =>
+        PageNodes.Create(view.Machines.Describe(members, shown.Meter?.Fleet, shown.HasEnded ? null : shares));
 
     private TimelineView TimelineOf(IReadOnlyList<MemberRow> members)
     {
@@ -221,6 +226,8 @@ internal sealed class RunPage(SeedView view, RunProgress shown, InactiveRuns ina
         IReadOnlyList<SiteShare>? account = seesMachines ? look.OperatorShares : look.Shares;
         Dictionary<int, SiteShare>? shares = account?.ToDictionary(site => site.Centre);
         IReadOnlyList<StandstillRow>? standstills = IsInactive ? null : look.Status.Standstills;
+        PageSite[] sites = [.. Shown(look.Members)
+            .Select(member => SiteOf(look, member, measure, after, shares?.GetValueOrDefault(member.Client)))];
         return Base(look, "", after, measures, measure, isOperator: true) with
         {
             MayWish = who.May(Operation.Start),
@@ -234,8 +241,7 @@ internal sealed class RunPage(SeedView view, RunProgress shown, InactiveRuns ina
                 [.. who.May(Operation.Audit) ? view.Alarms().Select(PageAlarm.Of) : [],
                 .. look.Result?.Leak is { } leak ? [PageAlarm.Of(leak)] : (PageAlarm[])[],
                 .. look.Result?.CodeWarning is { } code ? [PageAlarm.Of(code)] : (PageAlarm[])[],
-                .. ParticipationReport.Findings(account).Where(site => site is { IsLeftOut: true, Missed: > 1 }).Take(3)
-                .Select(PageAlarm.Of)],
+                .. PageAlarm.ListLeftOut(account, sites)],
             MetricsProblem = look.Status.Run?.Measured?.Problem,
             Result = PageResult.Of(look.Result, measure),
             Quality = look.Result?.Summary is { } summary ? SummaryText.Of(summary) : null,
@@ -249,8 +255,7 @@ internal sealed class RunPage(SeedView view, RunProgress shown, InactiveRuns ina
             Nodes = seesMachines ? look.Nodes : null,
             SiteCount = look.Members.Count,
             SilentCount = look.Members.Count(member => MemberStates.IsMissing(member.State)),
-            Sites = [.. Shown(look.Members)
-                .Select(member => SiteOf(look, member, measure, after, shares?.GetValueOrDefault(member.Client)))],
+            Sites = sites,
         };
     }
 
@@ -315,9 +320,10 @@ internal sealed class RunPage(SeedView view, RunProgress shown, InactiveRuns ina
         {
             Run = look.Status.Run is not { } run ? null
                 : new RunStatus(run.RunId, run.Wish, run.Phase, run.Committed, run.RoundsMax, null, run.MeasuredOn == "test" ? run.Loss : null, run.MeasuredOn == "test" ? run.Accuracy : null,
-                    run.Epsilon, run.EpsilonMax, run.Delta, run.DetailForSites, MeasuredOn: run.MeasuredOn == "test" ? "test" : null)
+                    run.Epsilon, run.EpsilonMax, run.Delta, ExplainToSite(run),
+                    MeasuredOn: run.MeasuredOn == "test" ? "test" : null)
                 {
-                    IsFailing = run.IsFailing, IsStudy = run.IsStudy, Purpose = run.Purpose,
+                    IsFailing = run.IsFailing, IsStudy = run.IsStudy, Purpose = run.Purpose, Outcome = run.Outcome,
                     Trees = run.Trees, TreesMax = run.TreesMax, CountsSteps = run.CountsSteps, Partial = run.Partial,
                 },
             Runs = ActiveRuns(look),
@@ -325,6 +331,9 @@ internal sealed class RunPage(SeedView view, RunProgress shown, InactiveRuns ina
             Sites = [.. look.Members.Where(member => member.Client == who.Client?.Value).Select(member => SiteOf(look, member, measure, after))],
         };
     }
+
+    private static string? ExplainToSite(RunStatus run) =>
+        run.Outcome == RunOutcome.Declined ? "it has ended, because sites that it needs have declined it" : run.DetailForSites;
 
     private PageData Base(Look look, string reader, (int Round, long Heard) after, IReadOnlyList<string> measures, string? measure, bool isOperator)
     {
@@ -364,9 +373,11 @@ internal sealed class RunPage(SeedView view, RunProgress shown, InactiveRuns ina
         member = member with { State = StateOf(member, look.Status.Run?.Round) };
         IReadOnlyList<SiteTask> recent = _sites.ListTasks(shown.RunId, new ClientId(member.Client));
         var status = SiteStatus.Describe(
-            member, share?.State, IsInactive || look.Status.Run?.Phase == RunPhase.Ended, time.GetUtcNow());
+            member, share?.State, IsInactive || look.Status.Run?.Phase == RunPhase.Ended, time.GetUtcNow(),
+            MayJoin(look.Status.Run, member.Name, share));
         return new PageSite(
-            member.Client, member.Centres is { } centres ? $"{member.Name} (region of {centres})" : member.Name, member.State, member.Since, member.Examples, member.Asked, member.Counted,
+            member.Client, member.Centres is { } centres ? $"{member.Name} (region of {centres})" : member.Name, member.State,
+            member.Since, CountRows(member), member.Asked, member.Counted,
             [.. tasks.Select(task => new[] { task.Round, Math.Round(task.Seconds, 2), CodeOf(task.Outcome) })], shown.SitesHidden is null ? judged : [])
         {
             IsRegion = member.Centres is not null, SilentSince = member.SilentSince, Objection = member.Objection,
@@ -399,6 +410,14 @@ internal sealed class RunPage(SeedView view, RunProgress shown, InactiveRuns ina
 
         return round.Working.Contains(new ClientId(member.Client)) ? MemberStates.Working : MemberStates.Idle;
     }
+
+    /// <summary>Sites are also merely connected under secret sampling, and while a study waits for others.</summary>
+    private bool MayJoin(RunStatus? run, string site, SiteShare? share) =>
+        run is not null && shown.OpenlySampledRun is not null && shown.Record?.Excluded.Contains(site) != true
+        && (!run.IsStudy || (share?.State is not null && run.Sites?.Contains(site) == true));
+
+    /// <summary>A site states a weight of 1 if it withholds its count, and while it adds to a sum of columns or scores.</summary>
+    private static long? CountRows(MemberRow member) => member.Examples > 1 ? member.Examples : null;
 
     private static double?[] ListShares(SiteShare share) =>
         [share.DataShare is { } data ? Math.Round(data, 3) : null, Math.Round(share.WorkShare, 3)];

@@ -14,9 +14,12 @@ internal enum Attention
 internal sealed record SiteStatus(
     string Text, [property: JsonConverter(typeof(RecordConverters.Word<Attention>))] Attention Attention)
 {
+    public static SiteStatus Joining { get; } = new("joining", Attention.None);
+
     /// <param name="state">What the account says; null if the site takes part normally, or if the reader has no account.</param>
     /// <param name="isOver">Whether the run has ended or is not being served, so that connections say nothing about it.</param>
-    public static SiteStatus Describe(MemberRow member, SiteEvent? state, bool isOver, DateTimeOffset now)
+    /// <param name="mayJoin">Whether the run admits the site, if its node is connected and not in the run yet.</param>
+    public static SiteStatus Describe(MemberRow member, SiteEvent? state, bool isOver, DateTimeOffset now, bool mayJoin = false)
     {
         if (member.Objection is not null)
         {
@@ -32,6 +35,12 @@ internal sealed record SiteStatus(
         if (isOver)
         {
             return new("done", Attention.None);
+        }
+
+        // The account ends an outage only when the node has joined again.
+        if (mayJoin && member.State == MemberStates.Connected && state is null or { Kind: IncidentKind.Dropout })
+        {
+            return Joining;
         }
 
         if (DescribeMissing(member, state, now) is { } missing)

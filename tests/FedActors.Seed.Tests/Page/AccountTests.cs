@@ -49,10 +49,31 @@ public sealed class AccountTests
 
         Assert.Equal("Rounds continue without it", Impact(Running));
         Assert.Equal("The round is waiting for a silent site", Impact(Running with { AwaitsSilentSite = true }));
+        Assert.Equal("Rounds continue without it", Impact(Running with { Phase = RunPhase.Closing }));
+        Assert.Equal("Rounds continue without it", Impact(Running with { Detail = "dora is deciding whether to take part" }));
+        Assert.Equal("The run is paused", Impact(Running with { Phase = RunPhase.Paused }));
         Assert.Equal("No round is completing", Impact(Running with { Phase = RunPhase.Waiting }));
+        Assert.Equal("No round is completing", Impact(Running with { IsFailing = true }));
         Assert.Equal(new PageBadge("Running, 2 sites missing", "warn"), PageBadge.Choose(PageRun.Of(Running), missing: 2));
         Assert.Equal(new PageBadge("Failing", "bad"), PageBadge.Choose(PageRun.Of(Running with { IsFailing = true }), 2));
         Assert.Equal("Stopped", PageRun.Of(Running with { Phase = RunPhase.Ended, Wish = RunWish.Stop }).Badge.Label);
+    }
+
+    [Theory]
+    [InlineData("connected", null, true)]
+    [InlineData("connected", "Goodbye", true)]
+    [InlineData("away", "Goodbye", false)]
+    public void A_node_that_is_new_or_back_is_joining_and_raises_no_alarm(string session, string? cause, bool isJoining)
+    {
+        var member = new MemberRow(0, "anna", 1, session, 100, null, null, null, Now);
+        SiteEvent? state = cause is null ? null : new SiteEvent(Enum.Parse<IncidentCause>(cause), 2, 12) { IsCurrent = true };
+        SiteStatus status = SiteStatus.Describe(member, state, isOver: false, Now, mayJoin: true);
+        PageSite[] sites = [Site(0, "anna", 100, 0.1) with { Status = status, HasOutage = state is not null }];
+        SiteShare[] account = [new(0, "anna", 0.3, 0.01, 1, 11, null) { IsLeftOut = true, Finding = "anna was absent" }];
+
+        Assert.Equal(isJoining, status.Text == "joining");
+        Assert.Equal(isJoining, PageAlarm.ListMissing(Running, sites) is []);
+        Assert.Equal(isJoining, !PageAlarm.ListLeftOut(account, sites).Any());
     }
 
     [Fact]

@@ -111,10 +111,12 @@ function drawAlarms() {
 // Each fact is a name, a value, a note and optionally a fraction for a bar.
 function* roundFacts() {
   const recent = rounds.seconds.filter((_, i) => !rounds.skipped[i]).slice(-20), left = data.timeLeft ?? '';
-  const { trees, treesMax } = data.run;
-  if (treesMax) {
-    const estimate = data.run.trialLosses ? 'validation rows choose the number' : left;
-    yield [data.run.countsSteps ? 'Steps' : 'Trees', `${grouped(trees)} of ${grouped(treesMax)}`, estimate];
+  const { trees, treesMax, trialLosses } = data.run;
+  // A trial model grows beyond the number of trees that the final model gets.
+  if (trialLosses && trees < treesMax) {
+    yield ['Trial trees', `${grouped(trees)} of ${grouped(treesMax)}`, 'validation rows choose how many the model keeps'];
+  } else if (treesMax) {
+    yield [data.run.countsSteps ? 'Steps' : 'Trees', `${grouped(trees)} of ${grouped(treesMax)}`, left];
   }
   yield ['Rounds', roundsOf(data.run), treesMax ? '' : left];
   if (!recent.length) return;

@@ -28,6 +28,9 @@ internal sealed class ParticipationReport(FleetEstimate fleet, RunOptions run, F
     /// <summary>The names of the sites that have declined the run or have not approved it.</summary>
     public IReadOnlyList<string> Excluded { get; init; } = [];
 
+    /// <summary>The names of the sites whose nodes are connected, whether or not they have joined the run.</summary>
+    public IReadOnlyCollection<string> Connected { get; init; } = [];
+
     /// <inheritdoc cref="RunRecord.Failures"/>
     public IReadOnlyDictionary<string, NodeFailure>? Failures { get; init; }
 
@@ -252,6 +255,7 @@ internal sealed class ParticipationReport(FleetEstimate fleet, RunOptions run, F
     {
         Cause.Absence when isBack && !AsksQueries => "It has returned since, so more rounds raise its share.",
         Cause.Absence when isBack || SteerCommand is null => "To include it in every round, repeat the run while it is connected.",
+        Cause.Absence when Connected.Contains(share.Name) => "Its node is connected now, so no action is needed.",
         Cause.Absence => "Start its node, and check that it accepts the run.",
         Cause.Outage => isBack ? "Its node was not restarted, so check the site's network, and whether its machine was paused."
             : "Check the site's network, and that its machine is running.",
