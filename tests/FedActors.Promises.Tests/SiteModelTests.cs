@@ -37,7 +37,7 @@ public sealed class SiteModelTests
         Site[] sites = [.. Enumerable.Range(0, 12).Select(at => Site.From($"s{at}", Draw(at, 120 + (30 * at), level: at % 2)))];
         RunResult result = Run(Stays, sites);
 
-        var verdicts = sites.Select(site => result.GetSiteModel(site.Name, Token).Assessment).Select(review =>
+        ILookup<bool, bool> verdicts = sites.Select(site => result.GetSiteModel(site.Name, Token).Assessment).Select(review =>
         {
             SiteModelKind best = review.Assessment!.Recommended;
             string kind = best is SiteModelKind.Global ? "Federated" : $"{best}";

@@ -171,7 +171,7 @@ const scenes = {
     Object.assign(seed.run, { isStudy: true, roundsMax: 0, trees: 3, treesMax: 1000, trialLosses: [0.7, 0.6, 0.5, 0.55] });
     await look();
     says('#trial', 'after 2 trees');
-    says('#facts', 'Trial trees 3 of 1,000');
+    says('#facts', 'Trial trees 3 of 1000');
     equal(4, find('#trial-chart path').getAttribute('d').split('L').length);
     Object.assign(seed.run, { trees: 2, treesMax: 2 });
     await look();
