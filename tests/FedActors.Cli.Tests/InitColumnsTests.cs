@@ -217,6 +217,24 @@ public sealed class InitColumnsTests : IDisposable
         Assert.Equal(isKept, SavedModel.Open(_directory["first/model.safetensors"]).Card.Schema!.Label.Classes.Contains("moved"));
     }
 
+    [Fact]
+    public void A_run_file_without_a_model_trains_auto_unless_it_excludes_that_or_has_begun()
+    {
+        File.WriteAllText(
+            _directory["one.conf"], "name = one, data { source = csv, centres = 3, csv { file = north.csv, label = died } }");
+        File.WriteAllText(_directory["own.conf"], "data.label = died");
+        bool IsAuto(string folder) => SavedModel.Open(_directory[$"{folder}/{SavedModel.FileName}"]).ReadAuto() is not null;
+
+        Run("run one.conf --out open");
+        Run("run one.conf --out open --resume");
+        Run("simulate one.conf --rounds 3 --out rounds");
+        Run("run one.conf --set model.kind=softmax --out begun");
+        Run("run one.conf --out begun --resume");
+
+        Assert.Equal([true, false, false], [IsAuto("open"), IsAuto("rounds"), IsAuto("begun")]);
+        Assert.Contains("a model of kind auto", Init("--run own.conf"));
+    }
+
     [Theory]
     [InlineData(Trees, "north")]
     [InlineData(Linear, "east")]

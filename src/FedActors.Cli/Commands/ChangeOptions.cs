@@ -29,6 +29,25 @@ internal sealed class ChangeOptions(string seed, string data = "Override the dat
         return hasDefaultMasks ? overrides with { Settings = [.. overrides.Settings, $"{Encryption}=none"] } : overrides;
     }
 
+    /// <summary>Adds the default model of a run file. <c>--contributions</c> needs rounds, and a folder has its model.</summary>
+    /// <param name="resumed">Where a begun run is kept, whose model stays; null for a new run.</param>
+    public static ScenarioOverrides ChooseModel(
+        ParseResult parsed, string path, ScenarioOverrides overrides, InProcessOptions? resumed = null)
+    {
+        FederationReader reader = TabularSettings.Reader;
+        List<string> changes = Scenario.SettingsOf(overrides);
+        if (overrides.Folder is not null || parsed.GetValue(Options.Contributions)
+            || DefaultModel.ChooseForFile(reader, path, changes, SettingPlace.Simulate) is not [var model])
+        {
+            return overrides;
+        }
+
+        bool trainsInRounds = resumed is not null
+            && RunDirectory.FindStored(resumed, reader.Read(ConfigurationLoader.Load(path, changes)).Name) is { } begun
+            && reader.ReadStored(begun).Kind.TrainsInRounds;
+        return trainsInRounds ? overrides : overrides with { Implied = [.. overrides.Implied, model] };
+    }
+
     public ScenarioOverrides Of(ParseResult parsed) => new()
     {
         Seed = parsed.GetValue(Seed),

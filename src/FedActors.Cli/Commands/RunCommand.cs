@@ -32,8 +32,7 @@ internal static class RunCommand
         }.Does(parsed =>
         {
             (string path, ScenarioOverrides overrides) = FolderRehearsal.Open(parsed.GetValue(file)!, changes.Of(parsed));
-            var job = new RunJob { File = path, Overrides = ChangeOptions.AdmitContributions(parsed, path, overrides) };
-            return Execute(parsed, job, parsed.GetValue(siteModels), new InProcessOptions
+            var options = new InProcessOptions
             {
                 OutputDirectory = parsed.GetValue(output),
                 Store = parsed.GetValue(store),
@@ -41,7 +40,10 @@ internal static class RunCommand
                 ReportDirectory = parsed.GetValue(Options.Report),
                 ProgressPath = parsed.GetValue(progress),
                 MeasuresContributions = parsed.GetValue(Options.Contributions),
-            });
+            };
+            overrides = ChangeOptions.ChooseModel(parsed, path, overrides, options.Resumes ? options : null);
+            var job = new RunJob { File = path, Overrides = ChangeOptions.AdmitContributions(parsed, path, overrides) };
+            return Execute(parsed, job, parsed.GetValue(siteModels), options);
         });
     }
 

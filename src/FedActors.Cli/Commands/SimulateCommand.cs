@@ -50,6 +50,8 @@ internal static class SimulateCommand
             (string path, ScenarioOverrides overrides) = FolderRehearsal.Open(parsed.GetValue(file)!, changes.Of(parsed), isLive);
             try
             {
+                // Real processes play a file only in rounds.
+                overrides = isLive ? overrides : ChangeOptions.ChooseModel(parsed, path, overrides);
                 ScenarioOverrides played = parsed.GetValue(RunsDrill)
                     ? Drill.AddTo(LocalStudies.AndTraining, path, overrides, new Terminal(parsed.WantsJson).Messages) : overrides;
                 return (isLive ? playLive : Execute)(parsed, path, played, parsed.GetValue(output));

@@ -25,9 +25,10 @@ internal sealed class InitPlan
         (Sites, _runFile, Network) = (sites, runFile, network);
         ILookup<bool, string> isOfNode = settings.ToLookup(setting => IsOfNode(setting, HasImages));
         (NodeSettings, _runSettings) = ([.. isOfNode[true]], [.. isOfNode[false]]);
-        ConfigSection stated = Parse([]);
+        string[] model = ChooseModelOfFile();
+        ConfigSection stated = Parse(model);
         UsesSiteData = NeedsSiteData(stated);
-        _defaults = [.. RunDefaults.KeepUnstated(stated, Defaults(stated, name))];
+        _defaults = [.. model, .. RunDefaults.KeepUnstated(stated, Defaults(stated, name))];
         _defaults = [.. _defaults, .. RunDefaults.KeepUnstated(stated, Training(stated))];
         _defaults = [.. _defaults, .. Rounds(stated)];
         ConfigSection root = Parse(_defaults);
@@ -226,6 +227,19 @@ internal sealed class InitPlan
             + (Columns is null ? "" : ColumnTableText.FormatFile(Columns)),
         LocalFederation.RunFileName,
         [.. Network?.ListSettings(".") ?? [], .. _runSettings]);
+
+    /// <summary>It stands among the defaults, so that a model which the user's file names later overrides it.</summary>
+    private string[] ChooseModelOfFile()
+    {
+        if (_runFile is null || HasImages || Sites.Any(site => site.File is null))
+        {
+            return [];
+        }
+
+        string[] model =
+            DefaultModel.ChooseForFile(TabularSettings.Reader, _runFile, _runSettings, SettingPlace.Start, Sites.Count);
+        return model is [] || StudyPolicy.AllowsExact(ReadNode(Sites[0], NodeSettings).Rules, JobSettings.Auto) ? model : [];
+    }
 
     private bool NeedsSiteData(ConfigSection stated)
     {

@@ -52,8 +52,20 @@ internal static class RunJobs
     }
 
     /// <inheritdoc cref="DefaultModel.Choose" path="/summary"/>
-    public static RunJob ChooseModel(RunJob job, int sites) =>
-        DefaultModel.Choose(job, TabularSettings.Reader, job.CollectOverrides().Settings, sites);
+    /// <param name="sites">0 if the job's run file divides a table among the sites.</param>
+    public static RunJob ChooseModel(RunJob job, int sites)
+    {
+        IReadOnlyList<string> stated = job.CollectOverrides().Settings;
+        if (job.File is not { } file)
+        {
+            return DefaultModel.Choose(job, TabularSettings.Reader, stated, sites);
+        }
+
+        string[] model = sites == 0
+            ? DefaultModel.ChooseForFile(TabularSettings.Reader, file, stated, SettingPlace.Simulate)
+            : DefaultModel.ChooseForFile(TabularSettings.Reader, file, stated, SettingPlace.Start, sites);
+        return job with { Overrides = job.Overrides with { Settings = [.. model, .. job.Overrides.Settings] } };
+    }
 
     /// <summary>Returns all that a job states, as <c>path=value</c>, without the defaults and what is in its file.</summary>
     /// <param name="directory">The directory to which the path of the user's network is relative.</param>

@@ -1,9 +1,12 @@
 namespace FedActors.Runs.Jobs;
 
-/// <summary>Chooses the model of a command that names a label and no model.</summary>
+/// <summary>Chooses the model of a command or a run file that names a label and no model.</summary>
 internal static class DefaultModel
 {
     private const string MarkPath = "model.is-default";
+
+    private static readonly string[] LabelPaths = ["data.label", "data.csv.label", "data.sql.label"];
+    private static readonly string[] SiteCountPaths = ["data.centres", "run.members-min", "run.members-expected"];
 
     public static bool IsOpen(RunJob job) =>
         job is { PrefersAuto: true, Label: not null, Model: null, Horizon: null, Epsilon: null };
@@ -21,7 +24,30 @@ internal static class DefaultModel
 
         RunJob automatic = job with { Model = JobSettings.Auto };
         string[] all = ["data.source=declared", .. JobSettings.Choose(automatic, hasImages: false), .. settings];
-        return Admits(reader, RemoteRun.Parse(all)) ? automatic : job;
+        return Admits(reader, RemoteRun.Parse(all), SettingPlace.Start) ? automatic : job;
+    }
+
+    /// <summary>Returns the setting that gives a run file <c>auto</c>, or none if the file names a model or excludes it.</summary>
+    /// <param name="changes">The settings beyond the file.</param>
+    /// <param name="sites">The number of sites that have their own tables; null to go by the file.</param>
+    public static string[] ChooseForFile(
+        FederationReader reader, string file, IReadOnlyList<string> changes, SettingPlace place, int? sites = null)
+    {
+        ConfigSection root = ConfigurationLoader.Load(file, changes);
+        bool isOpen = !root.HasValue("model") && reader.FindKind(root) is null && LabelPaths.Any(root.HasValue);
+
+        // Simulated speeds and faults are stated for rounds.
+        if (!isOpen || FederationReader.SimulatorSections.Any(root.HasValue))
+        {
+            return [];
+        }
+
+        string[] automatic = [$"model.kind={JobSettings.Auto}"];
+        string[] source = sites is null || root.HasValue("data.source") ? [] : ["data.source=declared"];
+        int stated = Math.Max(SiteCountPaths.Max(path => root.Int(path, 0)), root.Strings("run.sites").Count);
+        bool hasSites = (sites ?? stated) >= SecAggSetting.CohortMin;
+        ConfigSection tried = ConfigurationLoader.Load(file, [.. automatic, .. source, .. changes]);
+        return hasSites && Admits(reader, tried, place) ? automatic : [];
     }
 
     /// <summary>Lets the run file of a job record that nobody has named its model.</summary>
@@ -71,14 +97,14 @@ internal static class DefaultModel
     }
 
     /// <summary>The reader knows what <c>auto</c> refuses or ignores, so no list here repeats that.</summary>
-    private static bool Admits(FederationReader reader, ConfigSection root)
+    private static bool Admits(FederationReader reader, ConfigSection root, SettingPlace place)
     {
         try
         {
             FederationOptions run = reader.ReadAlone(root);
             return run.Run.Sites.Count is 0 or >= SecAggSetting.CohortMin
                 && (run.Run.Encryption is not null || !root.IsStated("aggregation.encryption"))
-                && IneffectiveSettings.In(SettingPlace.Start, root, run) is [];
+                && IneffectiveSettings.In(place, root, run) is [];
         }
         catch (Exception error) when (error is HoconException or MalformedInputException)
         {

@@ -26,6 +26,19 @@ internal sealed class RunDirectory
 
     private string ColumnsPath => System.IO.Path.Combine(Path, ColumnsName);
 
+    /// <summary>Returns the run of this name that the directory's store has, or null.</summary>
+    public static RegisteredRun? FindStored(InProcessOptions output, string name)
+    {
+        StoreAddress.Sqlite address = LocateStore(output, output.OutputDirectory ?? RunFolder.Choose(name));
+        if (!File.Exists(address.DatabasePath))
+        {
+            return null;
+        }
+
+        using FederationStore store = StoreFactory.Open(address, new StoreOptions { ReadOnly = true });
+        return store.Runs.Find(name);
+    }
+
     /// <summary>
     /// Determines the output directory, and checks that an existing run in it is not resumed or overwritten by accident.
     /// </summary>
@@ -38,7 +51,7 @@ internal sealed class RunDirectory
             OutputPlace.RequireApart("--report", report, "--out", path);
         }
 
-        var directory = new RunDirectory(path, output.Store is null ? new StoreAddress.Sqlite(path) : ParseStore(output.Store));
+        var directory = new RunDirectory(path, LocateStore(output, path));
         if (File.Exists(directory.Store.DatabasePath))
         {
             directory.InspectStore(output, name);
@@ -95,6 +108,9 @@ internal sealed class RunDirectory
 
         rest.Join(TensorFile.Open(stored), card.ToNotes()).Save(ModelPath);
     }
+
+    private static StoreAddress.Sqlite LocateStore(InProcessOptions output, string directory) =>
+        output.Store is null ? new StoreAddress.Sqlite(directory) : ParseStore(output.Store);
 
     private static StoreAddress.Sqlite ParseStore(string text)
     {

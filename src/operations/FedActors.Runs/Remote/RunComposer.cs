@@ -25,7 +25,7 @@ internal sealed class RunComposer(ClusterConnection cluster, ServerStarter? serv
         StrategyCatalogue? installed = job.Overrides.Installed;
         string[] stated = [.. chosen, .. job.FindOwnNetwork()?.ListSettings(".") ?? [], .. changes];
         FederationOptions run = job.File is { } file
-            ? ComposeFromFile(ConfigurationLoader.Load(file, changes), installed)
+            ? ComposeFromFile(ConfigurationLoader.Load(file, [.. ChooseModel(file, changes), .. changes]), installed)
             : AddDefaults(stated, installed);
         if (job is { AsksAboutSeries: true, Label: not null } && LeavesTimeOpen(stated))
         {
@@ -72,6 +72,14 @@ internal sealed class RunComposer(ClusterConnection cluster, ServerStarter? serv
 
         int sites = cluster.Signer.FindSites(project, cluster)?.Count ?? CountKnownSites();
         return DefaultModel.Choose(job, cluster.Module.Reader, changes, sites);
+    }
+
+    private string[] ChooseModel(string file, IReadOnlyList<string> changes)
+    {
+        string[] chosen = DefaultModel.ChooseForFile(cluster.Module.Reader, file, changes, SettingPlace.Start);
+        ConfigSection root = ConfigurationLoader.Load(file, changes);
+        string? project = root.HasValue("project") ? root.String("project", "") : null;
+        return chosen is [] || cluster.Signer.CoversMethod(project, JobSettings.Auto, cluster) ? chosen : [];
     }
 
     private bool LeavesTimeOpen(string[] stated) => RunDefaults.LeavesTimeOpen(
