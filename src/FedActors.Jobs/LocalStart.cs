@@ -1,4 +1,3 @@
-using FedActors.Sites.Terms;
 using Microsoft.Extensions.Logging;
 
 namespace FedActors.Jobs;
@@ -201,7 +200,7 @@ internal sealed class LocalStart(Job job, Site[] sites, SettingPlace place, ILog
         RunJob translated = RunJobs.Translate(job, HasOwnData);
 
         // Events are stated in rounds, as the linear model has them.
-        if (cues is [] && nodes.All(node => StudyPolicy.AllowsExact(node.Rules, JobSettings.Auto)))
+        if (cues is [] && nodes.All(node => DefaultModel.IsAllowedBy(node.Rules)))
         {
             translated = RunJobs.ChooseModel(translated, nodes.Length);
         }

@@ -111,7 +111,7 @@ internal sealed class InitPlan
     {
         ILookup<bool, string> isOfNode = job.CollectOverrides().Settings.ToLookup(each => IsOfNode(each, hasImages: false));
         RunJob chosen = DefaultModel.Choose(job, TabularSettings.Reader, [.. isOfNode[false]], sites.Count);
-        bool IsAllowed() => StudyPolicy.AllowsExact(ReadNode(sites[0], isOfNode[true]).Rules, JobSettings.Auto);
+        bool IsAllowed() => DefaultModel.IsAllowedBy(ReadNode(sites[0], isOfNode[true]).Rules);
         return chosen != job && IsAllowed() ? DefaultModel.Mark(chosen) : job;
     }
 
@@ -238,7 +238,7 @@ internal sealed class InitPlan
 
         string[] model =
             DefaultModel.ChooseForFile(TabularSettings.Reader, _runFile, _runSettings, SettingPlace.Start, Sites.Count);
-        return model is [] || StudyPolicy.AllowsExact(ReadNode(Sites[0], NodeSettings).Rules, JobSettings.Auto) ? model : [];
+        return model is [] || DefaultModel.IsAllowedBy(ReadNode(Sites[0], NodeSettings).Rules) ? model : [];
     }
 
     private bool NeedsSiteData(ConfigSection stated)

@@ -11,6 +11,8 @@ internal static class DefaultModel
     public static bool IsOpen(RunJob job) =>
         job is { PrefersAuto: true, Label: not null, Model: null, Horizon: null, Epsilon: null };
 
+    public static bool IsAllowedBy(DataSetRules site) => Sites.Terms.StudyPolicy.AllowsExact(site, JobSettings.Auto);
+
     /// <summary>Returns the job with <c>auto</c>, unless its sites or settings exclude that. It is then linear.</summary>
     /// <param name="settings">The run's stated settings, without those of the nodes.</param>
     /// <param name="sites">The number of sites that can take part.</param>
