@@ -61,12 +61,17 @@ public sealed class KaplanMeierTests
     }
 
     [Fact]
-    public void Without_a_grid_a_round_one_is_chosen_and_named()
+    public void Without_a_grid_masked_curves_of_whole_months_are_exact_and_the_grid_is_named()
     {
-        AnalysisResult result = Run(SmallTrial.Rows(), "1");
+        var rows = SmallTrial.Rows(("time", i => 1 + (i * 7 % 60)));
+        AnalysisResult Estimate(params (string, string)[] settings) =>
+            Run(rows, "arm", cellMin: 5, isMasked: true, SitePermissions.None, settings);
 
-        Assert.Equal(0.5, result.Statistics!["grid"]);
-        Assert.Contains("multiples of 0.5", Assert.Single(result.Warnings!), StringComparison.Ordinal);
+        (AnalysisResult result, AnalysisResult exact) = (Estimate(), Estimate(("grid", "1")));
+
+        Assert.Equal(exact.Curves!.SelectMany(curve => curve.Points), result.Curves!.SelectMany(curve => curve.Points));
+        Assert.Equal(exact.Curves!.Select(curve => curve.Median), result.Curves!.Select(curve => curve.Median));
+        Assert.Contains(result.Warnings!, warning => warning.Contains("multiples of 0.2", StringComparison.Ordinal));
     }
 
     [Fact]

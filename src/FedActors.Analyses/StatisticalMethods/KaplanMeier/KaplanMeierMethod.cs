@@ -19,8 +19,8 @@ internal sealed class KaplanMeierMethod : IAnalysisMethod
         new("event", "The value in the event column that indicates an event. It can be omitted if that value is 1, yes or "
             + "true."),
         new("grid",
-            "The interval width of the time grid. Times are rounded up to multiples of this width. The default is at least a "
-            + "tenth of the mean follow-up time, rounded up to a convenient number."),
+            "The interval width of the time grid. Times are rounded up to multiples of this width. By default, it is the finest "
+            + "round width that gives at most 500 intervals or, without masks, a tenth of the mean follow-up time."),
         new("times", "The times at which survival is tabulated."),
         new("censored", "For competing events: the value that means no event. It can be omitted if it is 0 or \"censored\"."),
         new("start-time", "With Surv(start, stop, event): estimate survival from this time on. Earlier events are ignored."),
