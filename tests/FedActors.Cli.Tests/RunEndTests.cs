@@ -37,6 +37,7 @@ public sealed class RunEndTests : IDisposable
 
         Assert.Equal(1, again.Code);
         Assert.Contains("outdated, because the table of ben has changed", again.Errors, StringComparison.Ordinal);
+        Assert.DoesNotContain("retrain", again.Errors, StringComparison.Ordinal);
         Assert.Equal(saved, File.ReadAllText(_directory["trial/results/trial/result.json"]));
         Serve("up", "trial");
         Assert.True(SpinWait.SpinUntil(() => Run($"results --run trial {Kit}").Code == 0, TimeSpan.FromMinutes(2)));

@@ -24,7 +24,7 @@ internal static class KitOptions
         string file = FindFile(parsed, isForNodes, defaultKit);
         if (LocalFederation.FindByKitFile(file) is { } federation && OutdatedResult.Find(federation.Root) is { } outdated)
         {
-            ErrorLine.Warn([$"{outdated.Cause}. {outdated.Remedy}."]);
+            ErrorLine.Warn([$"{outdated.Cause}. What to do: {outdated.Remedy}."]);
         }
 
         return ClusterConnection.Open(file, parsed.GetValue(Seeds) ?? [], isForNodes ? parsed.Settings : null, Terminal.Errors);

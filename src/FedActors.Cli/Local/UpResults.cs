@@ -15,11 +15,12 @@ internal sealed class UpResults(
         string anew = $"give the run a new name in {federation.RunFile}, and run: {CommandText.Of("up", federation.Root)}";
         if (_origin.ListChanged(run) is [_, ..] changed)
         {
-            var outdated = new OutdatedResult(run.RunId, changed);
+            var outdated = new OutdatedResult(run.RunId, TrainsModel: run.Kind != RunFilter.WordFor(RunKind.Analysis), changed);
             outdated.Save(federation.Root);
             string retrain = CommandText.Of("retrain", run.RunId, "--kit", federation.OperatorKit);
-            Report($"{outdated.Cause}. To retrain a model while the federation is up: {retrain}\nFor any other result, {anew}",
-                isStaying);
+            string remedy =
+                outdated.TrainsModel ? $"To retrain the model while the federation is up: {retrain}\nOr {anew}" : $"Now {anew}";
+            Report($"{outdated.Cause}. {remedy}", isStaying);
             return true;
         }
 
