@@ -208,7 +208,11 @@ internal sealed class LocalStart(Job job, Site[] sites, SettingPlace place, ILog
         StrategyCatalogue installed = job.Code.ToCatalogue(
             Failure.Report, site => sites.ElementAtOrDefault(site.Value)?.Name ?? $"site {site.Value}");
         bool hasNoTables = job.NeedsImages || (HasOwnData && translated.Network is not null);
-        var plan = new JobPlan(translated.File, RunJobs.ListSettings(translated, hasNoTables, "."), installed);
+        string[] stated = RunJobs.ListSettings(translated, hasNoTables, ".");
+        string[] source = nodes is [] ? [] : ["data.source=declared"];
+        ConfigSection Parse(string[] more) => ConfigurationLoader.Load(translated.File, [.. source, .. stated, .. more]);
+        string[] asking = translated.AsksAboutSeries ? RunDefaults.AskAboutSeries(TabularSettings.Reader, Parse) : [];
+        var plan = new JobPlan(translated.File, [.. stated, .. asking], installed);
         string[] standby = LeaderCues.Count > 0 ? ["cluster.seeds=2"] : [];
         var overrides = new ScenarioOverrides
         {

@@ -236,6 +236,26 @@ public sealed class InitColumnsTests : IDisposable
     }
 
     [Theory]
+    [InlineData("")]
+    [InlineData("model.kind = trees")]
+    [InlineData("run.rounds = 2")]
+    public void A_run_file_asks_about_a_series(string model)
+    {
+        IEnumerable<string> days = Enumerable.Range(0, 600)
+            .Select(row => $"s{row % 3},{new DateOnly(2020, 1, 1).AddDays(row / 3):yyyy-MM-dd},{row * 7 % 11},{row * 5 % 7 < 3}");
+        File.WriteAllLines(_directory["days.csv"], days.Prepend("site,day,dose,ill"));
+        File.WriteAllText(_directory["one.conf"],
+            "partition.kind = natural, data { source = csv, centres = 3, csv { file = days.csv, label = ill, key = site } }\n"
+            + model);
+
+        CliOutcome asked = Try("simulate one.conf");
+
+        Assert.Equal(3, asked.Code);
+        Assert.Contains("data.time-column=\"day\"", asked.Errors);
+        Assert.DoesNotContain("series by", Run("simulate one.conf --set data.time-column=day"));
+    }
+
+    [Theory]
     [InlineData(Trees, "north")]
     [InlineData(Linear, "east")]
     public void A_reversed_label_is_asked_about_before_any_run(string model, string site)

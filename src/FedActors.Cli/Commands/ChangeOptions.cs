@@ -48,6 +48,14 @@ internal sealed class ChangeOptions(string seed, string data = "Override the dat
         return trainsInRounds ? overrides : overrides with { Implied = [.. overrides.Implied, model] };
     }
 
+    /// <summary>Makes a new run of a file ask for the time column of a series. <c>init</c> has chosen it for a folder.</summary>
+    public static ScenarioOverrides AskAboutSeries(string path, ScenarioOverrides overrides)
+    {
+        ConfigSection Load(string[] more) => ConfigurationLoader.Load(path, [.. Scenario.SettingsOf(overrides), .. more]);
+        string[] asking = overrides.Folder is null ? RunDefaults.AskAboutSeries(TabularSettings.Reader, Load) : [];
+        return overrides with { Implied = [.. overrides.Implied, .. asking] };
+    }
+
     public ScenarioOverrides Of(ParseResult parsed) => new()
     {
         Seed = parsed.GetValue(Seed),

@@ -42,6 +42,7 @@ internal static class RunCommand
                 MeasuresContributions = parsed.GetValue(Options.Contributions),
             };
             overrides = ChangeOptions.ChooseModel(parsed, path, overrides, options.Resumes ? options : null);
+            overrides = options.Resumes ? overrides : ChangeOptions.AskAboutSeries(path, overrides);
             var job = new RunJob { File = path, Overrides = ChangeOptions.AdmitContributions(parsed, path, overrides) };
             return Execute(parsed, job, parsed.GetValue(siteModels), options);
         });

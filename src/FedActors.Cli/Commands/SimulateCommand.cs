@@ -52,6 +52,7 @@ internal static class SimulateCommand
             {
                 // Real processes play a file only in rounds.
                 overrides = isLive ? overrides : ChangeOptions.ChooseModel(parsed, path, overrides);
+                overrides = ChangeOptions.AskAboutSeries(path, overrides);
                 ScenarioOverrides played = parsed.GetValue(RunsDrill)
                     ? Drill.AddTo(LocalStudies.AndTraining, path, overrides, new Terminal(parsed.WantsJson).Messages) : overrides;
                 return (isLive ? playLive : Execute)(parsed, path, played, parsed.GetValue(output));

@@ -31,6 +31,13 @@ internal sealed class InitPlan
         _defaults = [.. model, .. RunDefaults.KeepUnstated(stated, Defaults(stated, name))];
         _defaults = [.. _defaults, .. RunDefaults.KeepUnstated(stated, Training(stated))];
         _defaults = [.. _defaults, .. Rounds(stated)];
+        if (_runFile is not null && UsesSiteData)
+        {
+            // The time column is not drafted, because it would override one that the user's file names later.
+            string[] asking = RunDefaults.AskAboutSeries(TabularSettings.Reader, more => Parse([.. _defaults, .. more]));
+            _defaults = [.. _defaults, .. asking];
+        }
+
         ConfigSection root = Parse(_defaults);
         Run = TabularSettings.Reader.ReadAlone(root);
         SettingWarnings.Report(

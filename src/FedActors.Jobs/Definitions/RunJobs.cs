@@ -48,7 +48,11 @@ internal static class RunJobs
         }
 
         string[] all = [.. settings, .. typed, .. job.Settings];
-        return definition with { IsMasked = job.Masked, Epsilon = job.Epsilon, Overrides = new() { Settings = all } };
+        return definition with
+        {
+            IsMasked = job.Masked, Epsilon = job.Epsilon, Overrides = new() { Settings = all },
+            AsksAboutSeries = job.Definition is { Label: not null } or { File: not null },
+        };
     }
 
     /// <inheritdoc cref="DefaultModel.Choose" path="/summary"/>

@@ -43,6 +43,18 @@ public sealed class JobTests : LibraryTest
             text => Assert.Matches("model.kind ?= ?softmax", text));
     }
 
+    [Fact]
+    public async Task A_job_asks_about_a_series()
+    {
+        Site[] series = [.. Patient.Hospitals.Select((name, seed) => Site.From(name, Patient.Draw(seed)
+            .Select((row, day) => row with { Admitted = new DateOnly(2024, 1, 1).AddDays(day) }).ToList()))];
+
+        var asked = await Assert.ThrowsAnyAsync<FedActorsException>(() => RunAsync(Mortality, series));
+
+        Assert.Contains("are a series by \"Admitted\"", asked.Message);
+        Assert.Equal(RunEnding.Finished, (await RunAsync(Mortality.With("data.time-column", "Admitted"), series)).Ending);
+    }
+
     [Theory]
     [InlineData(false)]
     [InlineData(true)]

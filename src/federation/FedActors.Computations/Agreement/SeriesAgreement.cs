@@ -23,8 +23,6 @@ internal static class SeriesAgreement
         }
 
         string column = ShownText.OneLine(found, 100, '?').Replace('`', '\'');
-        throw new AgreementException($"the rows of all sites are a series by \"{column}\", so scores on random test rows can be "
-            + $"far too optimistic. To test on the latest rows, start the run again with --set 'data.time-column=\"{column}\"'. "
-            + "If the order of the rows means nothing, use --set data.time-column=null.") { IsOfSettings = true };
+        throw new AgreementException(TimeSeries.Ask(column)) { IsOfSettings = true };
     }
 }

@@ -86,7 +86,7 @@ internal static class RequestSettings
             + "to the default value, so that the value is still sent to the sites.")
             .CountsNever().In(Stored)
         .Set("asks-about-series", Flag, o => o.AsksAboutSeries,
-            "Written by \"fedactors start\": the run stops and asks for data.time-column if the rows of all sites are a series "
+            "Written by FedActors for a new run: it stops and asks for data.time-column if the rows of all sites are a series "
             + "by a column of dates.")
             .CountsNever().OmittedIfUsual().In(Stored)
         .With(ColumnTableSettings.Section, o => o, (_, v) => v)

@@ -10,6 +10,9 @@ internal sealed record TableExamples(
     /// <inheritdoc cref="SiteRows.SeriesColumn"/>
     public string? SeriesColumn { get; init; }
 
+    /// <inheritdoc cref="SiteRows.HasSeriesDates"/>
+    public bool HasSeriesDates { get; init; }
+
     public RowWarnings Warnings { get; init; } = RowWarnings.None;
 
     /// <summary>See <see cref="ClippingCheck"/>. They are known only where the table is.</summary>
@@ -39,6 +42,11 @@ internal sealed record TableExamples(
         if (Finding.Ask(Finding.DropAnswered(doubts, ListConfirmations(run))) is { } question)
         {
             throw new MalformedInputException($"run {run.Name}", question);
+        }
+
+        if (run.Data.AsksAboutSeries && HasSeriesDates && AgreedFindings is null)
+        {
+            throw new MalformedInputException($"run {run.Name}", TimeSeries.Ask(SeriesColumn!));
         }
 
         return

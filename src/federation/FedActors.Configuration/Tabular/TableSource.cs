@@ -117,7 +117,7 @@ internal sealed class TableSource : IExampleSource
             TestKeys = rows.Keys is null ? null : Array.ConvertAll(test, row => rows.Keys[row]),
             Names = rows.Keys is { } keys && trained.Select(held => held.Select(row => keys[row]).Distinct().ToArray()).ToArray() is var own
                 && own.All(site => site.Length == 1) && own.DistinctBy(site => site[0]).Count() == own.Length ? [.. own.Select(site => site[0])] : null,
-            SeriesColumn = selected.SeriesColumn,
+            SeriesColumn = selected.SeriesColumn, HasSeriesDates = selected.HasSeriesDates,
             Warnings = selected.Warnings,
             ClippedColumns = clipped,
             ScarceClasses = ScarceClasses.Report(schema.Label, classesOfFew, fit),

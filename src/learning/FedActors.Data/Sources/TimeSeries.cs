@@ -13,6 +13,11 @@ internal static class TimeSeries
     private static readonly string[] Names =
         ["time", "timestamp", "time stamp", "datetime", "date", "epoch", "step", "cycle", "year", .. PartsOfDates];
 
+    public static string Ask(string column) =>
+        $"the rows of all sites are a series by \"{column}\", so scores on random test rows can be far too optimistic. To test on "
+        + $"the latest rows, start the run again with --set 'data.time-column=\"{column}\"'. If the order of the rows means "
+        + "nothing, use --set data.time-column=null. A program states either with Job.With.";
+
     public static string Warning(string column) =>
         $"the rows look like a time series by \"{column}\", so scores on randomly chosen test rows can be far too optimistic "
         + $"for later rows. To test on the latest rows, set data.time-column = \"{column}\""

@@ -5,7 +5,6 @@ internal static class DefaultModel
 {
     private const string MarkPath = "model.is-default";
 
-    private static readonly string[] LabelPaths = ["data.label", "data.csv.label", "data.sql.label"];
     private static readonly string[] SiteCountPaths = ["data.centres", "run.members-min", "run.members-expected"];
 
     public static bool IsOpen(RunJob job) =>
@@ -36,7 +35,7 @@ internal static class DefaultModel
         FederationReader reader, string file, IReadOnlyList<string> changes, SettingPlace place, int? sites = null)
     {
         ConfigSection root = ConfigurationLoader.Load(file, changes);
-        bool isOpen = !root.HasValue("model") && reader.FindKind(root) is null && LabelPaths.Any(root.HasValue);
+        bool isOpen = !root.HasValue("model") && reader.FindKind(root) is null && RunDefaults.NamesLabel(root);
 
         // Simulated speeds and faults are stated for rounds.
         if (!isOpen || FederationReader.SimulatorSections.Any(root.HasValue))

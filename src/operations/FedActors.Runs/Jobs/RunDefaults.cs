@@ -10,6 +10,10 @@ internal static class RunDefaults
     private static readonly string[] FixedPacing = ["run.task-sizing.enabled", "run.adaptive-deadline.enabled"];
     private static readonly string[] CohortSizes = ["run.cohort", "run.members-min", "run.uploads-min"];
     private static readonly string[] FixedCohort = ["run.cohort", "run.over-selection", "privacy", "selection"];
+    private static readonly string[] NoNewModel = ["model.from", "analysis", "analyses"];
+    private static readonly string[] LabelPaths = ["data.label", "data.csv.label", "data.sql.label"];
+
+    public static bool NamesLabel(ConfigSection stated) => LabelPaths.Any(stated.HasValue);
 
     public static IEnumerable<string> KeepUnstated(ConfigSection stated, IEnumerable<string> defaults) =>
         defaults.Where(setting => !stated.HasValue(setting.Split('=')[0]));
@@ -79,12 +83,17 @@ internal static class RunDefaults
         }
     }
 
+    /// <summary>Returns the setting that makes a run ask for its time column, unless that is stated or excluded.</summary>
+    /// <inheritdoc cref="LeavesTimeOpen" path="/param"/>
+    public static string[] AskAboutSeries(FederationReader reader, Func<string[], ConfigSection> parseWith) =>
+        LeavesTimeOpen(reader, parseWith) ? ["data.asks-about-series=true"] : [];
+
     /// <summary>Whether a new model could be tested on the latest rows, and the user has said nothing about that.</summary>
     /// <param name="parseWith">Parses the run with further settings.</param>
     public static bool LeavesTimeOpen(FederationReader reader, Func<string[], ConfigSection> parseWith)
     {
         ConfigSection stated = parseWith([]);
-        if (stated.IsStated("data.time-column") || stated.HasValue("model.from"))
+        if (!NamesLabel(stated) || stated.IsStated("data.time-column") || NoNewModel.Any(stated.HasValue))
         {
             return false;
         }

@@ -27,7 +27,7 @@ internal sealed class RunComposer(ClusterConnection cluster, ServerStarter? serv
         FederationOptions run = job.File is { } file
             ? ComposeFromFile(ConfigurationLoader.Load(file, [.. ChooseModel(file, changes), .. changes]), installed)
             : AddDefaults(stated, installed);
-        if (job is { AsksAboutSeries: true, Label: not null } && LeavesTimeOpen(stated))
+        if (job.AsksAboutSeries && LeavesTimeOpen(job.File, stated))
         {
             run = run with { Data = run.Data with { AsksAboutSeries = true } };
         }
@@ -82,8 +82,8 @@ internal sealed class RunComposer(ClusterConnection cluster, ServerStarter? serv
         return chosen is [] || cluster.Signer.CoversMethod(project, JobSettings.Auto, cluster) ? chosen : [];
     }
 
-    private bool LeavesTimeOpen(string[] stated) => RunDefaults.LeavesTimeOpen(
-        cluster.Module.Reader, added => RemoteRun.Parse(["data.source=declared", .. stated, .. added]));
+    private bool LeavesTimeOpen(string? file, string[] stated) => RunDefaults.LeavesTimeOpen(
+        cluster.Module.Reader, added => ConfigurationLoader.Load(file, ["data.source=declared", .. stated, .. added]));
 
     private FederationOptions ComposeFromFile(ConfigSection root, StrategyCatalogue? installed)
     {
