@@ -14,11 +14,6 @@ internal partial record Finding
     {
         private const double OneColumnShare = 0.6, TwoColumnsShare = 0.85;
 
-        // A group of columns dominates if each has this share and together they have nearly all, and if the next column falls
-        // short of each by this factor.
-        private const double MemberShareMin = 0.02, GroupShare = 0.9, GroupLead = 4;
-        private const int OthersMin = 2;
-
         /// <summary>
         /// Also compares the log loss and the errors with a constant's. An AUC stays moderate if a leak misses a few cases of a
         /// rare class.
@@ -89,21 +84,7 @@ internal partial record Finding
                 return 2;
             }
 
-            if (ranked is [{ Share: >= OneColumnShare }, _, ..])
-            {
-                return 1;
-            }
-
-            for (int count = 3; count <= ranked.Count - OthersMin && ranked[count - 1].Share >= MemberShareMin; count++)
-            {
-                if (ranked.Take(count).Sum(each => each.Share) >= GroupShare
-                    && ranked[count - 1].Share >= GroupLead * ranked[count].Share)
-                {
-                    return count;
-                }
-            }
-
-            return 0;
+            return ranked is [{ Share: >= OneColumnShare }, _, ..] ? 1 : 0;
         }
 
         private string Advise()
