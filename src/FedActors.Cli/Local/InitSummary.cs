@@ -97,7 +97,7 @@ internal sealed class InitSummary(LocalFederation federation, InitPlan plan, Ini
         if (SuggestsAuto)
         {
             // A test compares this figure with the record of bench published-aside.
-            yield return "--model auto usually predicts better: on 15 tables new to it, the median loss was 4 % lower.";
+            yield return "--model auto usually predicts better: on 15 tables new to it, the median loss was 5 % lower.";
         }
 
         string[] notices = [.. plan.Costs, .. RunText.DescribeVisibility(plan.Run), .. RunText.DescribeDepartures(plan.Run)];

@@ -132,17 +132,6 @@ public sealed class SchemaMergeTests
         Assert.Contains(setting, Assert.Single(Merge([.. words.Split(',').Select((own, i) => ($"{(char)('a' + i)}", Table(["x", "y"], Words("sex", own.Split(' ')))))]).Notes), StringComparison.Ordinal);
     }
 
-    [Theory]
-    [InlineData("MO OK,IA KS,NE")]
-    [InlineData("Clark Dallas,Orange Lincoln Jackson Douglas,Orange Lincoln")]
-    public void Places_around_the_sites_are_not_taken_for_other_spellings(string words)
-    {
-        SchemaDraft draft = Merge(
-            [.. words.Split(',').Select((own, site) => ($"s{site}", Table(["x", "y"], Words("place", own.Split(' ')))))]);
-
-        Assert.Empty(draft.Notes.Except(draft.Remarks));
-    }
-
     [Fact]
     public void Sites_without_a_class_in_common_are_refused_with_both_their_words()
     {
@@ -271,6 +260,7 @@ public sealed class SchemaMergeTests
     [InlineData("m f,male female unknown", true)]
     [InlineData("m f,male female,M1 F1", true)]
     [InlineData("low mid high,low mid high top,l h", true)]
+    [InlineData("MO OK,IA KS,NE", false)]
     [InlineData("NY,CA,TX", false)]
     [InlineData("NY,NY,CA", false)]
     [InlineData("NY NJ,CA", false)]

@@ -23,7 +23,7 @@ internal sealed record CategoryClusters(IReadOnlyList<string> Sites, IReadOnlyLi
         // Only two answers have so many usual spellings that three groups of sites can each choose another. A group with one
         // level of its own has no such pair.
         bool canBePaired = varied.Length == 2 ? most - fewest <= 1 : most == 2;
-        return (mostAgree && most - fewest <= 1) || (canBePaired && varied.Length == clusters.Count);
+        return mostAgree || (canBePaired && varied.Length == clusters.Count);
     }
 
     /// <summary>Groups the sites.</summary>
