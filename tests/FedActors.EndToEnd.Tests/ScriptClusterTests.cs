@@ -63,6 +63,9 @@ public sealed class ScriptClusterTests
             aggregation { encryption = secagg-plus, dropout-rate = 0, corruption-rate = 0, stage-timeout = 60 s }
             training { automatic = false, clip-norm = 4 }
             model { kind = python, from = first.safetensors }
+
+            # A busy machine looks like a slow link, for which the new model would be rounded.
+            compression.automatic = false
             data { source = declared, declared.classes = 2 }
             """);
         string directory = Path.GetDirectoryName(cluster.RunFile)!, script = Path.Combine(directory, "train.py");
