@@ -46,7 +46,8 @@ public sealed partial class ExitTests
         [typeof(SiteTable)] =
             "AuthorsFit Capabilities CellMin ChecksEvents ChecksOutcomes Classes Columns Confirmations Consent FixedTerms "
             + "ForecastsFromOrigin "
-            + "GivesSums GroupName GroupSize GrowsTrial HasDependentRows HasPeaks HasRareClass HoldOut IdleConsent IsGrey IsSmall "
+            + "GivesSums GroupName GroupSize GrowsTrial HasDependentRows HasPeaks HasRareClass HasSeriesDates HoldOut "
+            + "IdleConsent IsGrey IsSmall "
             + "Label Lacks Magnitude Memory MissingWords Offer Parts Picture Privacy RowsMagnitude RowsPerPerson SeriesColumn "
             + "SitesMin StaggersTrees StatesClasses Stride WithholdsClasses WithholdsNewWords",
         [typeof(ValueOffer)] = "Answers Asks Key Tags",
