@@ -152,7 +152,7 @@ public sealed class CodeClusterTests : IDisposable
     /// <summary>Masks change the last digit of a float, so the weight is rounded.</summary>
     private float Weight(string run)
     {
-        _cluster.Ask("model", "export", "--run", run, "--to", _cluster.PathOf($"{run}-last.safetensors"));
+        _cluster.Ask("model", "export", "--run", run, "--partial", "--to", _cluster.PathOf($"{run}-last.safetensors"));
         byte[] model = File.ReadAllBytes(_cluster.PathOf($"{run}-last.safetensors"));
         return MathF.Round(BitConverter.ToSingle(model.AsSpan()[^4..]), digits: 5);
     }
