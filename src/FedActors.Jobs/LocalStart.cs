@@ -200,7 +200,7 @@ internal sealed class LocalStart(Job job, Site[] sites, SettingPlace place, ILog
         RunJob translated = RunJobs.Translate(job, HasOwnData);
 
         // Events are stated in rounds, as the linear model has them.
-        if (cues is [] && nodes.All(node => DefaultModel.IsAllowedBy(node.Rules)))
+        if (cues is [] && nodes.All(node => AutoPermission.IsGrantedBy(node.Rules)))
         {
             translated = RunJobs.ChooseModel(translated, nodes.Length);
         }

@@ -118,7 +118,7 @@ internal sealed class InitPlan
     {
         ILookup<bool, string> isOfNode = job.CollectOverrides().Settings.ToLookup(each => IsOfNode(each, hasImages: false));
         RunJob chosen = DefaultModel.Choose(job, TabularSettings.Reader, [.. isOfNode[false]], sites.Count);
-        bool IsAllowed() => DefaultModel.IsAllowedBy(ReadNode(sites[0], isOfNode[true]).Rules);
+        bool IsAllowed() => AutoPermission.IsGrantedBy(ReadNode(sites[0], isOfNode[true]).Rules);
         return chosen != job && IsAllowed() ? DefaultModel.Mark(chosen) : job;
     }
 
@@ -245,7 +245,7 @@ internal sealed class InitPlan
 
         string[] model =
             DefaultModel.ChooseForFile(TabularSettings.Reader, _runFile, _runSettings, SettingPlace.Start, Sites.Count);
-        return model is [] || DefaultModel.IsAllowedBy(ReadNode(Sites[0], NodeSettings).Rules) ? model : [];
+        return model is [] || AutoPermission.IsGrantedBy(ReadNode(Sites[0], NodeSettings).Rules) ? model : [];
     }
 
     private bool NeedsSiteData(ConfigSection stated)

@@ -34,6 +34,9 @@ public sealed class SettingScopeTests : IDisposable
         // These need a table that raises a question. SiteCheckTests, MissingCodeTests and LateWordsTests show them.
         "data.csv.confirmed-", "data.sql.confirmed-",
 
+        // This one needs rows that are a series. InitColumnsTests and JobTests show it.
+        "data.asks-about-series",
+
         // A node keeps these for the code that a run brings.
         "trainer.",
 

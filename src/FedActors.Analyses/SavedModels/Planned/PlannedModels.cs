@@ -22,7 +22,10 @@ internal static class PlannedModels
         var features = new PlanFeatures(plan, file.Schema, written: []);
         OutputLink ofNumber = trees.IsNonNegative ? OutputLink.NonNegative : OutputLink.Identity;
         OutputLink link = isClass ? OutputLink.CreateSoftmax(trees.Outputs) : ofNumber;
-        return new TableModel(file.Card, features, [new TreeSum(features, trees)], link) { Ranges = new(SplitRanges.List(trees)) };
+        return new TableModel(file.Card, features, [new TreeSum(features, trees)], link)
+        {
+            Ranges = new(SplitRanges.List(trees)),
+        };
     }
 
     /// <param name="schema">How rows are read, if another model decides that.</param>

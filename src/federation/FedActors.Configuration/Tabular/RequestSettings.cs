@@ -88,7 +88,7 @@ internal static class RequestSettings
         .Set("asks-about-series", Flag, o => o.AsksAboutSeries,
             "Written by FedActors for a new run: it stops and asks for data.time-column if the rows of all sites are a series "
             + "by a column of dates.")
-            .CountsNever().OmittedIfUsual().In(Stored)
+            .CountsNever().OmittedIfUsual().In(TheRun)
         .With(ColumnTableSettings.Section, o => o, (_, v) => v)
         .Then(Complete);
 

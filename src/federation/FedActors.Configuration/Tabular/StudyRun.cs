@@ -16,7 +16,7 @@ internal static class StudyRun
     [
         "aggregation.encryption", "run.sites", "run.members-min", "run.uploads-min", "run.deadline", "run.receipts",
         "run.attempts-max", "run.retry-delay", "run.resend-interval", "run.silence-max", "run.suspicion", "run.reconnect-grace",
-        "run.time-budget", "run.started-by", "run.wait-max",
+        "run.time-budget", "run.started-by", "run.wait-max", "data.asks-about-series",
     ];
 
     // A copy of the run file of init has these, and may go on to fix its sites. It then still asks all of them.

@@ -10,8 +10,6 @@ internal static class DefaultModel
     public static bool IsOpen(RunJob job) =>
         job is { PrefersAuto: true, Label: not null, Model: null, Horizon: null, Epsilon: null };
 
-    public static bool IsAllowedBy(DataSetRules site) => Sites.Terms.StudyPolicy.AllowsExact(site, JobSettings.Auto);
-
     /// <summary>Returns the job with <c>auto</c>, unless its sites or settings exclude that. It is then linear.</summary>
     /// <param name="settings">The run's stated settings, without those of the nodes.</param>
     /// <param name="sites">The number of sites that can take part.</param>
@@ -28,7 +26,7 @@ internal static class DefaultModel
         return Admits(reader, RemoteRun.Parse(all), SettingPlace.Start) ? automatic : job;
     }
 
-    /// <summary>Returns the setting that gives a run file <c>auto</c>, or none if the file names a model or excludes it.</summary>
+    /// <summary>Returns the setting that gives a run file <c>auto</c>, unless the file names a model or excludes it.</summary>
     /// <param name="changes">The settings beyond the file.</param>
     /// <param name="sites">The number of sites that have their own tables; null to go by the file.</param>
     public static string[] ChooseForFile(

@@ -234,7 +234,7 @@ internal class ClusterRun(ClusterConnection cluster, string name) : RunHandle
     }
 
     /// <summary>Like <see cref="FindNetwork"/>, for a run that must have a network.</summary>
-    /// <exception cref="MalformedInputException">The final model has an open question. Only a stated round overrides it.</exception>
+    /// <exception cref="MalformedInputException">The final model has an open question, and no round is stated.</exception>
     public ModelPlace FetchNetwork(int? round, CancellationToken cancellation)
     {
         ModelPlace network = cluster.AskPatiently(client => client.ModelAsync(name, round, cancellation), cancellation);
