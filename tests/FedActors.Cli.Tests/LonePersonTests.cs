@@ -299,7 +299,10 @@ public sealed class LonePersonTests : IDisposable
     private double[] Predict(string[] rows)
     {
         File.WriteAllLines(_directory["new.csv"], ["years,job,shift,height,twin,bill", .. rows]);
-        CliOutcome outcome = Run("predict --model out/model.safetensors --data new.csv --to predictions.csv");
+
+        // Whoever holds the model can confirm an extreme value, so the refusal of such a row protects nobody.
+        CliOutcome outcome = Run(
+            "predict --model out/model.safetensors --data new.csv --to predictions.csv --set data.csv.confirmed-values+=bill");
         Assert.True(outcome.Code == 0, outcome.Errors);
         string[][] table = [.. File.ReadLines(_directory["predictions.csv"]).Select(line => line.Split(','))];
         return [.. table.Skip(1).Select(row => double.Parse(row[table[0].IndexOf("prediction")], CultureInfo.InvariantCulture))];
