@@ -33,8 +33,8 @@ public sealed class DerivedColumnCommandTests : IDisposable
     [Fact]
     public void A_derived_label_names_its_leak_and_is_no_input_of_an_export()
     {
-        CliOutcome run =
-            Train("data { derive.high = \"pressure > 140\", label = high }, model { kind = trees, trees.count = 1 }");
+        CliOutcome run = Train("data { derive.high = \"pressure > 140\", label = high, time-column = null }, "
+            + "model { kind = trees, trees.count = 1 }");
 
         Assert.Contains("the label high is computed from pressure", run.Output + run.Errors);
         Assert.EndsWith("model: bmi = weight/height^2", Run("model", "export", "--model", "out", "--to", "m.onnx").Errors.Trim());

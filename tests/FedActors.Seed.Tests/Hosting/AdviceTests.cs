@@ -127,6 +127,7 @@ public sealed class AdviceTests
             Array.Empty<string>(),
             new RunEnd(RunEndReason.RoundsDone, 4, default, "all 4 rounds are committed"),
             new RunNotice.NodesMissing(1, 2),
+            new OutdatedResult("a", TrainsModel: true, ["north"]),
             new LifecycleState.Waiting(WaitReason.Sites, ["north"]),
             new RunRecord("a", RunKind.Training) { State = LifecycleState.Ended.Of(RunEndReason.Failed, "no memory") },
             TabularSettings.Reader.Defaults,
