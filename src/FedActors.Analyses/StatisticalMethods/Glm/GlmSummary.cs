@@ -108,12 +108,20 @@ internal sealed class GlmSummary
         var start = new SymmetricSystem(_state.StartInformation, Size, 0, _state.Dropped);
         return [.. _design.Columns.Select((column, index) =>
         {
+            if (_state.Dropped![index])
+            {
+                return TermEstimates.Collinear(column);
+            }
+
             double[] function = [.. images.Select(image => image[index])], solved = _system.Solve(function);
             double variance = PackedMatrix.Dot(function, solved);
+            if (Diverges(function, variance, start))
+            {
+                return TermEstimates.Separated(column, estimates[index]);
+            }
+
             double error = Math.Sqrt(Fit.Meat is { } meat ? PackedMatrix.Form(meat, solved) : Dispersion * variance);
-            return _state.Dropped![index] ? TermEstimates.Collinear(column)
-                : Diverges(function, variance, start) ? TermEstimates.Separated(column, estimates[index])
-                : TestTerm(column, estimates[index], FitsExactly ? double.NaN : error);
+            return TestTerm(column, estimates[index], FitsExactly ? double.NaN : error);
         })];
     }
 

@@ -112,7 +112,12 @@ internal sealed class KaplanMeierComputation(CurvePlan plan) : IComputation<Curv
 
         // With a stated grid, the field "time" counts the rows of the sites that need no rounding.
         double[] times = plan.Frame.Times(data);
-        sum.Values("time")[0] = plan.Grid is null ? times.Sum() : times.All(plan.Grid.Contains) ? data.Rows : 0;
+        sum.Values("time")[0] = plan.Grid switch
+        {
+            null => times.Sum(),
+            { } stated when times.All(stated.Contains) => data.Rows,
+            _ => 0,
+        };
         sum.Integers("rows")[0] = data.Rows;
         TimeGrid.AnswerBound(times, sum);
         plan.Strata?.Answer(data, sum);
@@ -125,7 +130,8 @@ internal sealed class KaplanMeierComputation(CurvePlan plan) : IComputation<Curv
         var rows = new CurveRow[data.Rows];
         for (int row = 0, none = plan.Censored ?? 0; row < data.Rows; row++)
         {
-            int exit = (int)grid.IntervalOf(times[row]), cause = (int)events[row] - (events[row] > none ? 1 : 0);
+            int exit = (int)grid.IntervalOf(times[row]);
+            int cause = (int)events[row] - (events[row] > none ? 1 : 0);
             bool isEvent = events[row] != none && times[row] >= plan.StartTime;
 
             // A row that starts and ends within one interval is at risk there only if it has the event.
@@ -185,18 +191,30 @@ internal sealed class KaplanMeierComputation(CurvePlan plan) : IComputation<Curv
                 + "per-site results");
         }
 
-        bool isAlone = !data.CountsOverAllSites && plan.Groups.Count > 1 && groups.Distinct().Count() == 1;
-        string? reason = data.Permits(SitePermissions.EventTimes) ? null
-            : rows.Any(row => row.Exit > IntervalsWithoutPermission)
-            ? $"the grid has more than {IntervalsWithoutPermission} intervals"
-            : (data.IsMasked && !isAlone) || !hasSmallCell ? null
-            : $"an interval has fewer events or censorings than node.policy.cell-min = {data.CellMin}, and "
-                + (data.IsMasked ? "all the site's rows are in one group, so that group's totals could reveal them despite "
-                    + "secure aggregation" : "secure aggregation is off");
-        if (reason is not null)
+        if (!data.Permits(SitePermissions.EventTimes) && FindRisk(data, groups, rows, hasSmallCell) is { } reason)
         {
             throw new DisclosureException($"{reason}. Use a wider grid, or ask the site to grant the \"event-times\" permission");
         }
+    }
+
+    /// <summary>Returns why the site's counts could reveal a person's time, or null.</summary>
+    private string? FindRisk(ISiteData data, int[] groups, CurveRow[] rows, bool hasSmallCell)
+    {
+        if (rows.Any(row => row.Exit > IntervalsWithoutPermission))
+        {
+            return $"the grid has more than {IntervalsWithoutPermission} intervals";
+        }
+
+        bool isAlone = !data.CountsOverAllSites && plan.Groups.Count > 1 && groups.Distinct().Count() == 1;
+        if (!hasSmallCell || (data.IsMasked && !isAlone))
+        {
+            return null;
+        }
+
+        string exposure = data.IsMasked
+            ? "all the site's rows are in one group, so that group's totals could reveal them despite secure aggregation"
+            : "secure aggregation is off";
+        return $"an interval has fewer events or censorings than node.policy.cell-min = {data.CellMin}, and {exposure}";
     }
 }
 

@@ -35,7 +35,9 @@ internal sealed record SummaryText(
         string?[] notes =
         [
             summary.RareEvent is null || hasCutOffs ? null : "These rows are too few or too alike for a table of cut-offs.",
-            .. summary.Notes, summary.IsOptimistic ? Optimistic : null, summary.IsRefitted ? Refitted : null,
+            .. summary.Notes,
+            summary.IsOptimistic ? Optimistic : null,
+            summary.IsRefitted ? Refitted : null,
         ];
         bool mayBeSeen = summary.Has<Finding.SeenRows>() || summary.Has<Finding.CopiedRows>();
         string novelty = mayBeSeen ? "may have been" : "was not";
