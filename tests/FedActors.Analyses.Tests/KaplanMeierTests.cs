@@ -61,6 +61,15 @@ public sealed class KaplanMeierTests
     }
 
     [Fact]
+    public void Without_a_grid_or_masks_a_round_one_is_chosen_and_named()
+    {
+        AnalysisResult result = Run(SmallTrial.Rows(), "1", cellMin: 5, isMasked: false, SitePermissions.EventTimes);
+
+        Assert.Equal(0.5, result.Statistics!["grid"]);
+        Assert.Single(result.Warnings!, warning => warning.Contains("multiples of 0.5", StringComparison.Ordinal));
+    }
+
+    [Fact]
     public void Without_a_grid_masked_curves_of_whole_months_are_exact_and_the_grid_is_named()
     {
         var rows = SmallTrial.Rows(("time", i => 1 + (i * 7 % 60)));

@@ -77,6 +77,8 @@ public sealed class FindingRuleTests
     [InlineData(0.02, 1, 0.9, 0.04, 0.03, 0.02, 0.005, 0.003, 0.002)]
     [InlineData(0.08, 0, 0.9, 0.04, 0.03, 0.02, 0.005, 0.003, 0.002)]
     [InlineData(0.02, 0, 0.33, 0.27, 0.26, 0.13, 0.005, 0.003, 0.002)]
+    [InlineData(0.02, 0, 0.4, 0.3, 0.27, 0.01, 0.01, 0.01)]
+    [InlineData(0.02, 0, 0.3, 0.25, 0.22, 0.16, 0.035, 0.035)]
     [InlineData(0.02, 0, 0.4, 0.25, 0.15, 0.1, 0.05, 0.03, 0.015, 0.005, 0.0)]
     [InlineData(0.02, 0, 0.33, 0.27, 0.26, 0.13, 0.01)]
     public void A_small_loss_suggests_a_leak_only_if_one_or_two_columns_decide(double loss, int named, params double[] shares)
