@@ -46,7 +46,9 @@ internal sealed class DemoCluster : IDisposable
     {
         _mayEnd = true;
         Await("the run to stop", seed => seed.WishAsync(DemoFederation.Run, RunWish.Stop, _stop));
-        return Await("the run to end", () => _endDetail, detail => detail is not null && Run is { Phase: RunPhase.Ended })!;
+        string? end = Await("the run to end", () => _endDetail, detail => detail is not null && Run is { Phase: RunPhase.Ended });
+        Await("the sites' scores", seed => seed.CentresAsync(DemoFederation.Run, _stop), scores => !scores.IsScoring);
+        return end!;
     }
 
     /// <summary>Repeats a request until the seed node gives an answer that shows the event.</summary>
