@@ -9,7 +9,7 @@ public sealed class NextStepTests
         new NextStep.Resume(), new NextStep.Resume(MembersMin: 2, UploadsMin: 2), new NextStep.ResumeWithout(["north", "south"]),
         new NextStep.Stop(), new NextStep.Stop("other"), new NextStep.Steer("--deadline-max", "1m"), new NextStep.ListMembers(),
         new NextStep.ListRunningRuns(), new NextStep.ShowResults(), new NextStep.AwaitResults(), new NextStep.ExportModel(),
-        new NextStep.StartNextRun(), new NextStep.ChooseSiteCount(),
+        new NextStep.StartNextRun(), new NextStep.ChooseSiteCount(), new NextStep.Retrain(),
     ];
 
     [Fact]
