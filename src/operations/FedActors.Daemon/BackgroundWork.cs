@@ -76,6 +76,14 @@ internal sealed class BackgroundWork(ILogger log, TimeProvider time)
         }
     }
 
-    private Task[] ListUnfinished(bool onlyEssential) =>
-        [.. from each in _open where !each.Key.IsCompleted && (each.Value || !onlyEssential) select each.Key];
+    private Task[] ListUnfinished(bool onlyEssential)
+    {
+        foreach (Task done in _open.Keys.Where(task => task.IsCompleted))
+        {
+            _open.TryRemove(done, out _);
+        }
+
+        // A task lists its successor before it ends, so an atomic snapshot has at least one of the two.
+        return [.. from each in _open.ToArray() where each.Value || !onlyEssential select each.Key];
+    }
 }
