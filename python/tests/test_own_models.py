@@ -40,7 +40,15 @@ class OwnModelTests(InFolder):
 
         trees = XGBClassifier(learning_rate=0.1, n_jobs=1)
         reference = GridSearchCV(trees, {"n_estimators": [10, 20, 40]}, scoring="neg_log_loss", cv=3)
-        self.check("model { kind = trees, trees.count = 3 }", reference, 1.05)
+        # With run.best-by the saved model is the tested one. Otherwise it is a refit, which has learnt the test rows.
+        saved = self.check("model { kind = trees, trees.count = 3 }, run.best-by = loss", reference, 1.05)
+        refitted = self.compare("model { kind = trees, trees.count = 3 }", "refitted")
+
+        for site in ROWS:
+            before, after = saved[site]["statistics"], refitted[site]["statistics"]
+            self.assertEqual(before["rows"], after["rows"])
+            self.assertAlmostEqual(before["brierFederated"], after["brierFederated"], 5)
+            self.assertAlmostEqual(before["brierOwn"], after["brierOwn"], delta=0.05 * before["brierOwn"])
 
     def setUp(self) -> None:
         import numpy

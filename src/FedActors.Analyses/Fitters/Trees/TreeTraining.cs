@@ -1,4 +1,5 @@
 using FedActors.Analyses.Fitters.Boosting;
+using FedActors.Analyses.Fitters.Contests;
 using FedActors.Analyses.SavedModels.TreeModels;
 
 namespace FedActors.Analyses.Fitters.Trees;
@@ -49,10 +50,15 @@ internal sealed class TreeTraining(TreeProblem problem)
         if (query.Boost is { } growth)
         {
             _boost.Answer(growth, data, sum);
+            return;
         }
-        else
+
+        Scorer(query.Model).Answer(query.Scores!, data, sum);
+
+        // The model that a site gets after a refit has no test rows left.
+        if (problem.Study.Uses(Capability.Refit))
         {
-            Scorer(query.Model).Answer(query.Scores!, data, sum);
+            data.Defer?.Invoke(ContestAlone.Compare(problem, data, PredictTestRows(query.Model!.Value, data)));
         }
     }
 
@@ -138,9 +144,13 @@ internal sealed class TreeTraining(TreeProblem problem)
     }
 
     /// <param name="model">The model to score at a site; null at the seed node.</param>
-    private HeldOutScoring Scorer(JsonElement? model = null) => new(_target, problem.Study, data => data.Cached(
-        (this, Sha256Digest.Of(JsonMarshal.GetRawUtf8Value(model!.Value))),
-        () => HeldOut.Of(_target,
-            [TreePredictions.Of(TreeModel.Read(model.Value), data, TrainingRows.Of(problem, data).HeldOut)])
-            .From(data, TrainingRows.Of(problem, data).HeldOut))) { PoolsSmallSites = true };
+    private HeldOutScoring Scorer(JsonElement? model = null) =>
+        new(_target, problem.Study, data => PredictTestRows(model!.Value, data)) { PoolsSmallSites = true };
+
+    private HeldOut PredictTestRows(JsonElement model, ISiteData data) =>
+        data.Cached((this, Sha256Digest.Of(JsonMarshal.GetRawUtf8Value(model))), () =>
+        {
+            int[] test = TrainingRows.Of(problem, data).HeldOut;
+            return HeldOut.Of(_target, [TreePredictions.Of(TreeModel.Read(model), data, test)]).From(data, test);
+        });
 }
