@@ -95,8 +95,19 @@ public sealed class SignalTests : LibraryTest
     {
         RunResult result = await RunAsync(Dense, DrawSites());
 
-        Assert.Equal(5, result.Model.Encode(new Shock([.. Enumerable.Repeat(99f, Length)], "none")).Max());
+        Assert.Equal(5, result.Model.Encode(new Shock([.. Enumerable.Repeat(100f, Length)], "none")).Max());
         Assert.Contains("at east, north, south", Assert.Single(result.Findings, finding => finding.Kind == Clipped).Message);
+    }
+
+    [Theory]
+    [InlineData(ModelType.Dense)]
+    [InlineData(ModelType.Trees)]
+    [InlineData(ModelType.Auto)]
+    public async Task A_built_in_model_predicts_a_signal_with_a_peak(ModelType type)
+    {
+        RunResult result = await RunAsync(Job.Classify(nameof(Shock.Grade), type), DrawSites());
+
+        Assert.All(result.Model.PredictAll(Shock.Draw(seed: 9)), prediction => Assert.Null(prediction.Problem));
     }
 
     [Fact]

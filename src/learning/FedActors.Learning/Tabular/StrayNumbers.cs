@@ -27,7 +27,8 @@ internal sealed class StrayNumbers(Schema schema, TrainedRanges ranges)
                 return Describe(range, value, "a code for a missing value");
             }
 
-            if (range.IsInOtherUnit(value))
+            // One high element of a vector is a signal's peak. Each position has so few that its moments leave them out.
+            if (schema.Columns[column].Slot is null && range.IsInOtherUnit(value))
             {
                 return Describe(range, value, "another unit");
             }
