@@ -43,7 +43,7 @@ table() {
       for (draw = 1; draw <= 4; draw++) { state = state * 16807 % 2147483647; u[draw] = state / 2147483647 }
       dose = doses[1 + int(3 * u[1])]; value = 20 * u[2] - 10
       died = u[4] < 1 / (1 + exp(-value / 5 - dose / 3)) ? "yes" : "no"
-      printf "%s,%.2f,%s,2025-03-%02d,%s\n", dose, value, cities[1 + int(4 * u[3])], 1 + row % 28, died
+      printf "%s,%.2f,%s,2025-03-%02d,%s\n", dose, value, cities[1 + int(4 * u[3])], 1 + state % 28, died
     } }' >"$1.csv"
 }
 
