@@ -4,6 +4,9 @@ namespace FedActors.Computations.Agreement;
 /// <param name="Words">The levels of all sites in the group, with one spelling per level.</param>
 internal sealed record CategoryClusters(IReadOnlyList<string> Sites, IReadOnlyList<string> Words)
 {
+    /// <summary>The number of levels that only one of the sites has.</summary>
+    private int OwnWords { get; init; }
+
     /// <summary>
     /// Whether groups without a common level probably name the same levels differently, as with m and f beside male and female.
     /// Otherwise the levels belong to the sites, as a hospital's name, its state or the towns around it do.
@@ -17,7 +20,9 @@ internal sealed record CategoryClusters(IReadOnlyList<string> Sites, IReadOnlyLi
             return false;
         }
 
-        bool mostAgree = 2 * varied.Max(cluster => cluster.Sites.Count) > clusters.Sum(cluster => cluster.Sites.Count);
+        // Sites that have only a few of their levels in common, such as a frequent name of a town, do not agree on a list.
+        int sites = clusters.Sum(cluster => cluster.Sites.Count);
+        bool mostAgree = varied.Any(cluster => 2 * cluster.Sites.Count > sites && 2 * cluster.OwnWords <= cluster.Words.Count);
         (int fewest, int most) = (varied.Min(cluster => cluster.Words.Count), varied.Max(cluster => cluster.Words.Count));
 
         // Only two answers have so many usual spellings that three groups of sites can each choose another. A group with one
@@ -45,7 +50,15 @@ internal sealed record CategoryClusters(IReadOnlyList<string> Sites, IReadOnlyLi
             found.Add((together, keys));
         }
 
-        return [.. found.Select(cluster => new CategoryClusters(
-            [.. cluster.Sites.Select(site => site.Site)], [.. cluster.Sites.SelectMany(site => site.Words).DistinctBy(CategoryKey.Of)]))];
+        return [.. found.Select(cluster => Unite(cluster.Sites))];
+    }
+
+    private static CategoryClusters Unite(List<(string Site, IReadOnlyList<string> Words)> sites)
+    {
+        string[] words = [.. sites.SelectMany(site => site.Words.DistinctBy(CategoryKey.Of))];
+        return new([.. sites.Select(site => site.Site)], [.. words.DistinctBy(CategoryKey.Of)])
+        {
+            OwnWords = words.CountBy(CategoryKey.Of).Count(level => level.Value == 1),
+        };
     }
 }

@@ -29,7 +29,9 @@ internal static class StudyLevels
                 $": the sites' values {Quote.List(distinct)} are read as {Quote.List(merged.Categories)}");
         }
 
-        if (found.Where(each => each.Column.IsTicked).Select(each => each.Site).ToArray() is [_, ..] ticked)
+        // A trained model learns the same from an empty cell, whether it means no or is missing.
+        string[] ticked = [.. found.Where(each => each.Column.IsTicked).Select(each => each.Site)];
+        if (ticked.Length > 0 && !plan.TrainsModel)
         {
             notes.Add(ColumnTopic.Assumed, name,
                 $": at {SchemaMerge.Names(ticked)} the column has only ticks, so an empty cell counts as no. "
