@@ -266,6 +266,7 @@ public sealed class SchemaMergeTests
     [InlineData("NY NJ,CA", false)]
     [InlineData("Albany Troy Utica,Fresno Napa Irvine,Austin Waco Plano", false)]
     [InlineData("Albany Troy,Fresno Napa Irvine Chico", false)]
+    [InlineData("Clark Dallas,Douglas Jackson Orange,Jackson Lincoln Marion", false)]
     public void Disjoint_levels_are_a_warning_only_if_they_could_be_spellings(string levels, bool warns)
     {
         SchemaDraft draft = Merge(

@@ -36,6 +36,15 @@ public sealed class TreeColumnTests
     }
 
     [Fact]
+    public void Only_an_analysis_warns_that_an_empty_cell_among_ticks_counts_as_no()
+    {
+        string table = StudyTrial.Table("y,x,insured", 200, row => $"{row % 2},{row * 7 % 211},{(row % 3 == 0 ? "Y" : "")}");
+        bool Warns(string run) => new StudyTrial(run, [table, table]).Study.Notes?.Any(note => note.Contains("ticks")) == true;
+
+        Assert.Equal((true, false), (Warns(StudyTrial.Glm("x ~ insured")), Warns(Trees + Label)));
+    }
+
+    [Fact]
     public void Identifiers_and_columns_that_a_site_lacks_are_skipped_by_name_and_missing_values_stay()
     {
         string Table(string extra) => StudyTrial.Table($"y,x,customer_id,same,blank,{extra}", 1500, row =>
