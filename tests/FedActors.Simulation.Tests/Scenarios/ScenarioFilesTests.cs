@@ -144,7 +144,10 @@ public sealed class ScenarioFilesTests
         Assert.InRange(played.Summary.Dropouts / asked, 0.15, 0.4);
         Assert.True(played.Summary.Joins > 50, "who vanished has come back");
         Assert.All(played.Rows, row => Assert.True(row.Counted >= 6));
-        Assert.True(Gain(played) > 0.2, $"gain {Gain(played)}");
+
+        // The accuracy swings with each round's sample of these unlike sites.
+        double late = played.Rows.TakeLast(10).Average(row => row.EvaluatedAccuracy!.Value);
+        Assert.InRange(late - played.Rows[0].EvaluatedAccuracy!.Value, 0.2, 1);
     }
 
     [Fact]
