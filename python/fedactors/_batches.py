@@ -92,14 +92,14 @@ class SiteData:
         is_fixed = isinstance(self.data, list) or _is_torch(getattr(self.data, "sampler", None), "SequentialSampler")
         return is_fixed and (_length(self.data) or 0) > 1
 
-    def one_pass(self, model: Any, batch_size: int, seed: int) -> Iterator[Step]:
+    def one_pass(self, model: Any, batch_size: int, seed: int, rows_max: int | None = None) -> Iterator[Step]:
         if self.data is None:
             raise ValueError("task.batches() needs data: pass it to fedactors.tasks(model, data=...), or set data.source")
         if self.has_rows:
             order = list(self._kept)
             random.Random(seed).shuffle(order)
             size = batch_size or len(order) or 1
-            return (self._divide(model, order[at : at + size]) for at in range(0, len(order), size))
+            return (self._divide(model, order[at : at + size][:rows_max]) for at in range(0, len(order), size))
         if session.rank_count > 1:
             return self._follow_sampler(seed)
         if isinstance(self.data, Iterator):

@@ -18,18 +18,21 @@ class ShareableError(ValueError):
     """An error whose message contains none of the site's data and may therefore be sent to the seed node."""
 
 
-#: What the sandbox can keep from a script, with the script's exit code: EX_NOPERM, EX_NOHOST and EX_CONFIG.
-LACK_EXIT_CODES = {"path": 77, "download": 68, "variable": 78}
+#: What a site can keep from a script, with the script's exit code: EX_NOPERM, EX_NOHOST, EX_CONFIG and EX_OSERR.
+LACK_EXIT_CODES = {"path": 77, "download": 68, "variable": 78, "memory": 71}
 # By package and class, so that none of them must be imported.
 _DOWNLOAD_ERRORS = {
     ("huggingface_hub", "LocalEntryNotFoundError"), ("requests", "ConnectionError"),
     ("socket", "gaierror"), ("urllib", "URLError"),
 }  # fmt: skip
+_MEMORY_ERRORS = {("builtins", "MemoryError"), ("torch", "OutOfMemoryError")}
 
 
 def find_lack(error: BaseException) -> str | None:
-    """Returns what the script has failed for lack of, if a sandbox can be the cause."""
+    """Returns what the script has failed for lack of, if the site's limits can be the cause."""
     for each in _causes(error):
+        if _list_kinds(each) & _MEMORY_ERRORS:
+            return "memory"
         if isinstance(each, PermissionError) and each.filename is not None:
             return "path"
         if _is_failed_download(each):
@@ -45,9 +48,12 @@ def _causes(error: BaseException | None) -> Iterator[BaseException]:
         error = error.__cause__
 
 
+def _list_kinds(error: BaseException) -> set[tuple[str, str]]:
+    return {(kind.__module__.partition(".")[0], kind.__name__) for kind in type(error).__mro__}
+
+
 def _is_failed_download(error: BaseException) -> bool:
-    kinds = {(kind.__module__.partition(".")[0], kind.__name__) for kind in type(error).__mro__}
-    if kinds & _DOWNLOAD_ERRORS:
+    if _list_kinds(error) & _DOWNLOAD_ERRORS:
         return True
     # These two also occur between a data loader's processes.
     is_broken = isinstance(error, (BrokenPipeError, ConnectionResetError))

@@ -38,6 +38,12 @@ class Task:
     def __init__(
         self, model: Any, options: dict[str, Any], data: SiteData, turn: dict[str, Any], pipe: Pipe | Ranks | None
     ) -> None:
+        # More steps on smaller batches would give a small node more weight, so each of the run's batches is cut instead.
+        self._batch_of_run = options["batch_size"]
+        if rows_max := options.get("batch_max"):
+            options = {**options, "batch_size": min(options["batch_size"] or rows_max, rows_max)}
+        if options["gradient_only"]:
+            self._batch_of_run = options["batch_size"]
         self._model, self._options, self._data, self._turn, self._pipe = model, options, data, turn, pipe
         self._read: set[str] = set()
         self._training = Training(model, options, lambda: self.progress(self._steps_taken()))
@@ -132,7 +138,7 @@ class Task:
         return 1 if self._options["gradient_only"] else int(self._options["epochs"])
 
     def _count_batches(self) -> int:
-        count = self._epochs() * self._data.batches_per_pass(self._options["batch_size"])
+        count = self._epochs() * self._data.batches_per_pass(self._batch_of_run)
         return min(count, int(self._options["steps_max"]) or sys.maxsize, int(self._options.get("batches_max", sys.maxsize)))
 
     def _all_batches(self) -> Iterator[Any]:
@@ -147,7 +153,7 @@ class Task:
         for epoch in range(self._epochs()):
             seed = options["seed"] + (self._passes if continues else epoch)
             self._passes += 1
-            for batch, rows, share in self._data.one_pass(self._model, options["batch_size"], seed):
+            for batch, rows, share in self._data.one_pass(self._model, self._batch_of_run, seed, options.get("batch_max")):
                 self._training.rows, self._share = rows, share
                 if rows and rows < 2 * session.rank_count and single.would_fail():
                     self._rows_skipped += rows if self._passes == 1 else 0

@@ -12,7 +12,7 @@ internal static class SiteNodes
 
     // What the others change needs a real node.
     private static readonly string[] AppliedPrefixes =
-        ["data.",  "node.policy.cell-min", "node.policy.cohort-min", "node.policy.permissions"];
+        ["data.", "trainer.batch-max", "node.policy.cell-min", "node.policy.cohort-min", "node.policy.permissions"];
 
     /// <summary>The settings under which a node reads a program's rows, relative to a <c>data</c> section.</summary>
     public static IReadOnlyList<string> ProgramSource { get; } =
@@ -22,8 +22,9 @@ internal static class SiteNodes
         from name in site.Settings.Select(SettingText.ReadName)
         where !AppliedPrefixes.Any(prefix => name.StartsWith(prefix, StringComparison.Ordinal))
         where !(site.Content is SiteContent.Loaded && name.StartsWith("trainer.settings", StringComparison.Ordinal))
-        select $"{site.Name}: {name} has no effect outside a cluster. A site here takes data.*, and cell-min, "
-            + "cell-min-scope, cohort-min and permissions of node.policy. For LoadData, it also takes trainer.settings.";
+        select $"{site.Name}: {name} has no effect outside a cluster. A site here takes data.*, trainer.batch-max, and "
+            + "cell-min, cell-min-scope, cohort-min and permissions of node.policy. For LoadData, it also takes "
+            + "trainer.settings.";
 
     /// <exception cref="HoconException">A setting of the site is invalid.</exception>
     public static NodeOptions Read(Site site, Job job, UserFailure failure, Action<string> warn)

@@ -90,10 +90,10 @@ internal sealed class LocalSteps(Network network, NetworkTensors tensors, IExamp
     /// <summary>Computes the mean gradient of a batch, and returns the sum of the examples' losses.</summary>
     private double AddGradients(ReadOnlySpan<int> rows)
     {
-        // A user's network gets the whole batch, because layers such as batch normalisation combine its examples.
-        int chunk = network.IsBuiltIn ? network.ChunkRows : rows.Length;
+        // A user's network gets the whole batch if that fits, because layers such as batch normalisation combine its examples.
+        int chunk = Math.Min(network.IsBuiltIn ? network.ChunkRows : rows.Length, task.BatchMax ?? int.MaxValue);
         double sum = 0;
-        for (int start = 0; start < rows.Length; start += chunk)
+        for (int start = 0; start + RowsMin <= rows.Length; start += chunk)
         {
             using DisposeScope scope = NewDisposeScope();
             (Tensor objective, double loss) = Forward(rows[start..Math.Min(rows.Length, start + chunk)], rows.Length);
@@ -113,7 +113,7 @@ internal sealed class LocalSteps(Network network, NetworkTensors tensors, IExamp
         if (network.Module is ICustomLoss custom)
         {
             Tensor mean = Losses.MeanOf(custom, output, target);
-            return (mean.MoveToOuterDisposeScope(), mean.ToDouble() * batch);
+            return ((mean * ((double)rows.Length / batch)).MoveToOuterDisposeScope(), mean.ToDouble() * rows.Length);
         }
 
         Tensor losses = Losses.Of(output, target);

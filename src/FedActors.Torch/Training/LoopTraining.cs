@@ -30,11 +30,11 @@ internal sealed class LoopTraining(
     public override int RoundsMax => task.Rounds
         ?? throw new ShareableException("the seed node does not report task.RoundsMax. Upgrade it, or use model.settings");
 
-    public override int Steps => CountSteps((Examples.Count - RowsMin + BatchSize) / BatchSize);
+    public override int Steps => CountSteps((Examples.Count - RowsMin + BatchOfRun) / BatchOfRun);
 
     public override SiteState State => _state ??= new SiteState(turn.StateBefore, Device);
 
-    public override int BatchSize => LocalSteps.BatchOf(task, Examples.Count);
+    public override int BatchSize => Math.Min(BatchOfRun, task.BatchMax ?? int.MaxValue);
 
     public override int Seed => (int)(task.Seed & int.MaxValue);
 
@@ -47,11 +47,15 @@ internal sealed class LoopTraining(
         }
     }
 
-    /// <summary>A last batch of one row is skipped if there are others, because batch normalisation cannot train on it.</summary>
-    private int RowsMin => tensors.Buffers.Any() ? Math.Min(2, BatchSize) : 1;
+    private int BatchOfRun => LocalSteps.BatchOf(task, Examples.Count);
 
-    public override IEnumerable<Dictionary<string, Tensor>> Batches() =>
-        Loop(number => LocalSteps.DrawBatches(task, Examples.Count, RowsMin, number), LoadBatch);
+    /// <summary>A last batch of one row is skipped if there are others, because batch normalisation cannot train on it.</summary>
+    private int RowsMin => tensors.Buffers.Any() ? Math.Min(2, BatchOfRun) : 1;
+
+    /// <summary>More steps on smaller batches would give a small node more weight, so each batch is cut instead.</summary>
+    public override IEnumerable<Dictionary<string, Tensor>> Batches() => Loop(
+        number => LocalSteps.DrawBatches(task, Examples.Count, RowsMin, number),
+        rows => LoadBatch(rows[..Math.Min(rows.Length, BatchSize)]));
 
     /// <summary>A simulated time limit does not count, because a real site cannot foresee its own.</summary>
     public override int CountSteps(long batchesInEpoch)

@@ -149,7 +149,7 @@ internal sealed partial class NetworkTrainer(NetworkSource source, string device
             BeginTask(task, model, turn);
             if (task.ExamplePrivacy is not null)
             {
-                using var hidden = new PrivateTraining(Network, Tensors, examples, task);
+                using var hidden = new PrivateTraining(Network.Following(task.BatchMax ?? 0), Tensors, examples, task);
                 return hidden.Run(result, turn);
             }
 
@@ -263,7 +263,7 @@ internal sealed partial class NetworkTrainer(NetworkSource source, string device
         Tensors.Load(teacher);
         IEnumerable<int> rows = LocalSteps.DrawBatches(task, examples.Count, rowsMin)
             .Take(task.StepsMax > 0 ? task.StepsMax : int.MaxValue).SelectMany(batch => batch.ToArray());
-        return new TeacherTargets(Network.Following(task.BatchSize), examples, rows, classes);
+        return new TeacherTargets(Network.Following(task.BatchSize).Following(task.BatchMax ?? 0), examples, rows, classes);
     }
 
     private void Warn(string text)

@@ -198,6 +198,53 @@ public sealed class ProcessTaskTests : IDisposable
         Assert.Contains("fedactors model first", error.Message);
     }
 
+    [Theory]
+    [InlineData("if len(x) > 6: raise MemoryError()", "")]
+    [InlineData("if len(x) > 6: eaten = b'x' * (1 << 29); time.sleep(1000)", "trainer.memory-max = 256M")]
+    public void After_a_lack_of_memory_a_site_trains_on_smaller_batches_and_keeps_its_steps_and_weight(string need, string limit)
+    {
+        using TrainerProcesses? processes = Task(Script.Replace("BAD", need), out _, out FederatedTask task, limit);
+        var log = new List<string>();
+        processes!.Troubled = log.Add;
+        var local = new LocalTraining { BatchSize = 20 };
+
+        var first = Assert.IsType<TrainingOutcome.Trained>(Train(task, round: 1, local: local));
+
+        Assert.Equal((40, 2), (first.Examples, first.Steps));
+        Assert.Contains("trainer.batch-max = 5", Assert.Single(log));
+        Assert.Equal((5, null), (processes.Limits.Find(0), processes.Limits.Find(1)));
+    }
+
+    [Fact]
+    public void A_stated_largest_batch_holds_from_the_first_step()
+    {
+        string script = Script.Replace("BAD", "assert len(x) == task.batch_size == 4");
+        using TrainerProcesses? processes = Task(script, out _, out FederatedTask task, "trainer.batch-max = 4");
+
+        Assert.IsType<TrainingOutcome.Trained>(Train(task, round: 1));
+    }
+
+    [Fact]
+    public void A_lack_of_memory_that_no_batch_can_mend_is_named_and_leaves_no_limit()
+    {
+        using TrainerProcesses? processes = Task(Script.Replace("BAD", "raise MemoryError()"), out _, out FederatedTask task);
+
+        Assert.Equal(NodeFailure.Memory, Assert.IsType<TrainingOutcome.Failed>(Train(task, round: 1)).Failure);
+        Assert.Null(processes!.Limits.Find(0));
+    }
+
+    [Fact]
+    public void A_process_that_leaks_memory_is_replaced_and_its_batch_stays()
+    {
+        const string Leak = "fedactors.leaked = getattr(fedactors, 'leaked', 0) + 1\n            if fedactors.leaked > 1: "
+            + "raise MemoryError()";
+        using TrainerProcesses? processes =
+            Task(Script.Replace("BAD", Leak), out _, out FederatedTask task, "data.centres = 1, run.cohort = 1");
+
+        Assert.All([1, 2, 3], _ => Assert.IsType<TrainingOutcome.Trained>(Train(task, round: 1)));
+        Assert.Null(processes!.Limits.Find(0));
+    }
+
     private static TrainingOutcome Train(FederatedTask task, int round, CancellationToken? cancellation = null, int centre = 0, LocalTraining? local = null)
     {
         float[] model = task.InitialModel.Values.ToArray();

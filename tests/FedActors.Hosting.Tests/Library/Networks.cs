@@ -86,6 +86,21 @@ public sealed class FailsAtSouth : Reconstruct
     }
 }
 
+public sealed class NeedsSmallBatches : Reconstruct
+{
+    public override void Train(AutoEncoder module, SiteTask task)
+    {
+        if (task.BatchSize > 8)
+        {
+            throw new InsufficientMemoryException();
+        }
+
+        task.Report("rows", task.BatchSize);
+        task.Report("steps", task.Steps);
+        base.Train(module, task);
+    }
+}
+
 public sealed class ForgetsStep : Reconstruct
 {
     public override void Train(AutoEncoder module, SiteTask task)

@@ -70,6 +70,34 @@ public sealed class OwnLoopTests : LibraryTest
     }
 
     [Fact]
+    public async Task A_site_that_takes_its_batches_in_parts_gives_the_same_model()
+    {
+        Job job = Mortality.WithNetwork<SmallNetwork>() with { Rounds = 3, BatchSize = 32, LearningRate = 0.05, Deadline = Long };
+        async Task<double[]> PredictAsync(Site[] sites) => [.. (await RunAsync(job, sites)).Model.WithModule<SmallNetwork>()
+            .PredictAll(Patient.Draw(seed: 9)).Select(row => row.Scores[0])];
+        Site[] sites = [.. Patient.DrawSites()];
+
+        double[] whole = await PredictAsync(sites);
+        double[] inParts = await PredictAsync([sites[0].With("trainer.batch-max", 5), .. sites[1..]]);
+
+        Assert.Equal(whole, inParts, (one, other) => Math.Abs(one - other) < 1e-4);
+        Assert.NotEqual(whole, inParts);
+    }
+
+    [Fact]
+    public async Task A_loop_that_runs_out_of_memory_gets_smaller_batches_and_takes_the_same_steps()
+    {
+        Job job = Job.Train<NeedsSmallBatches>().With("training.automatic", false) with { Rounds = 2, BatchSize = 32 };
+
+        RunResult result = await RunAsync(job, Site.From("north", Patient.Draw(0)));
+        RunResult ample = await RunAsync(job with { BatchSize = 8 }, Site.From("north", Patient.Draw(0)));
+
+        Assert.Equal(8, result.Round(2).Metrics["train_rows"], tolerance: 1e-6);
+        Assert.InRange(result.Round(2).Metrics["train_steps"] / ample.Round(2).Metrics["train_steps"], 8 / 32.0, 0.3);
+        Assert.Contains("trainer.batch-max = 8", Assert.Single(Log.Warnings, line => line.Contains("memory")));
+    }
+
+    [Fact]
     public async Task The_model_depends_neither_on_the_place_nor_on_other_runs_and_the_program_keeps_its_random_numbers()
     {
         Job job = Job.Train<Reconstruct>() with { Rounds = 3, Deadline = Long };

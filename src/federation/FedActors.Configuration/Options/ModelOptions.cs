@@ -208,6 +208,8 @@ internal sealed record TrainerOptions
 
     public long? MemoryBytesMax { get; init; }
 
+    public int? BatchMax { get; init; }
+
     public SandboxOptions Sandbox { get; init; } = new();
 
     /// <summary>The folder of the code that the run brought; null for the site's own code. This is not a setting.</summary>

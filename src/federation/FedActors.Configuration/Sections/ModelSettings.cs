@@ -282,9 +282,13 @@ internal static class TrainerSettings
             + "site declines the task. The default is 24 h for Flower and NVFlare clients, which report no steps.")
             .In(OrStart(Process))
         .Set("memory-max", Size(1 << 20, 1L << 50).OrNull(1 << 30), o => o.MemoryBytesMax,
-            "If the trainer process uses more memory than this, the process is terminated and the site declines the task. null "
-            + "sets the limit to three quarters of this machine's memory.")
+            "If the trainer process uses more memory than this, the process is terminated, and the site repeats the task with "
+            + "smaller batches. null sets the limit to three quarters of this machine's memory.")
             .In(OrStart(Process))
+        .Set("batch-max", Whole(1, 1_000_000).OrNull(8), o => o.BatchMax,
+            "The most examples that this site passes through its network at once. Its steps and its weight stay the same. null "
+            + "begins with the run's batch. In both cases the site halves the number after a lack of memory.")
+            .OmittedIfUsual().In(OrAnyNode(Process))
         .Section("sandbox", SandboxSettings.Section, o => o.Sandbox,
             "How this site confines the code that a run brings, and optionally its own. With start, it applies to the trial of "
             + "the code on this machine.")

@@ -67,6 +67,7 @@ internal static class ProcessTask
             Rounds = () => options.Run.RoundsMax,
             Stated = options.StatedTraining,
         };
+        processes.Limits.FindStated = site => (options.Rehearsed.ElementAtOrDefault(site)?.Own ?? options).Trainer.BatchMax;
         try
         {
             var model = ProcessModel.Of(processes, WithBase(options, processes), trains: options.Run.RoundsMax > 0);

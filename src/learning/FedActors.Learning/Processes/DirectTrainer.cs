@@ -58,8 +58,9 @@ internal sealed class DirectTrainer : TrainerWorker
         }
         catch (Exception error) when (error is not OperationCanceledException || !cancellation.IsCancellationRequested)
         {
-            // The site repeats such a task without freezing, and a mistake in the code then fails again.
-            throw task.FreezesStatistics ? Wrap(error) : Report(error);
+            // The site repeats such a task without freezing or with smaller batches. A mistake in the code then fails again.
+            bool isRepeated = task.FreezesStatistics || NodeFailures.FindShortage(error) == NodeFailure.Memory;
+            throw isRepeated ? Wrap(error) : Report(error);
         }
     }
 
@@ -87,7 +88,7 @@ internal sealed class DirectTrainer : TrainerWorker
     }
 
     private static TrainerException Wrap(Exception error) =>
-        new(error.Message, isOver: false, error is ShareableException ? error.Message : null);
+        new(error.Message, isOver: false, error is ShareableException ? error.Message : null) { Cause = error };
 
     private float[] Copy(ReadOnlySpan<float> model)
     {

@@ -28,13 +28,11 @@ internal sealed class ProcessEvaluator(TrainerProcesses processes, int centre, E
 
         try
         {
-            using TrainerLease lease = processes.Take(examples, CancellationToken.None, centre);
-            TrainerMessage.Evaluate question = lease.CreateQuestion(centre) with
+            (_, float[] statistics) = Send(centre, model, question => question with
             {
-                IsTraining = isTraining, Site = processes.NameOf(centre), Rows = Rows,
-                WantsAnswers = true, WantsStatistics = true,
-            };
-            return RunningStatistics.Replace(processes.Shape, model, lease.Process.Evaluate(question, model).Answers);
+                Site = processes.NameOf(centre), WantsAnswers = true, WantsStatistics = true,
+            });
+            return RunningStatistics.Replace(processes.Shape, model, statistics);
         }
         catch (TrainerException error)
         {
@@ -122,13 +120,10 @@ internal sealed class ProcessEvaluator(TrainerProcesses processes, int centre, E
         ScoreCounts? scores = null;
         try
         {
-            using TrainerLease lease = processes.Take(examples, CancellationToken.None, site);
-            TrainerMessage.Evaluate question = lease.CreateQuestion(site) with
+            (TrainerMessage.Evaluated found, float[] answers) = Send(site, model, question => question with
             {
-                IsTraining = isTraining, WantsOnlyLoss = WantsOnlyLoss,
-                WantsAnswers = wantsAnswers, Site = processes.NameOf(Math.Max(0, site)), Rows = Rows,
-            };
-            (TrainerMessage.Evaluated found, float[] answers) = lease.Process.Evaluate(question, model.Span);
+                WantsOnlyLoss = WantsOnlyLoss, WantsAnswers = wantsAnswers, Site = processes.NameOf(Math.Max(0, site)),
+            });
             measured = EvaluationOf(found, examples);
             scores = processes.IsCarried && !FitsData(found, answers.Length) ? null : CountsOf(found, answers, examples ?? Plain);
         }
@@ -150,6 +145,29 @@ internal sealed class ProcessEvaluator(TrainerProcesses processes, int centre, E
 
         processes.WarnOnce(measured.Problem);
         return (measured, scores);
+    }
+
+    /// <summary>Asks a trainer about these examples, in smaller batches after a lack of memory.</summary>
+    /// <exception cref="TrainerException">The trainer fails.</exception>
+    private (TrainerMessage.Evaluated Result, float[] Answers) Send(
+        int site, ReadOnlyMemory<float> model, Func<TrainerMessage.Evaluate, TrainerMessage.Evaluate> complete)
+    {
+        using BatchLimits.Request request = processes.Limits.Begin(site, processes.Scoring.CountRows(site));
+        while (true)
+        {
+            using TrainerLease lease = processes.Take(examples, CancellationToken.None, site);
+            try
+            {
+                TrainerMessage.Evaluate question = lease.CreateQuestion(site) with { IsTraining = isTraining, Rows = Rows };
+                (TrainerMessage.Evaluated, float[]) answer = lease.Process.Evaluate(complete(question), model.Span);
+                request.Succeed(hasTrained: false);
+                return answer;
+            }
+            catch (TrainerException error) when (!processes.Ready.CountsLater && request.TryAgainAfter(error))
+            {
+                // The next lease has a new process if this one has ended.
+            }
+        }
     }
 
     /// <summary>The counts are far larger than one row's predictions, so brought code must not choose their size.</summary>

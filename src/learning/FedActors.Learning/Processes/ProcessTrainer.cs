@@ -19,38 +19,69 @@ internal sealed class ProcessTrainer(TrainerProcesses processes, int centre, Exa
     public TrainingOutcome Train(TrainingTask task, ReadOnlySpan<float> model, Span<float> update, CancellationToken cancellation)
     {
         string what = $"Training of {task.Client} in round {task.Round}";
-        bool tells = task.Local.ExamplePrivacy is null || secrets.ReleasesMetrics;
         if (FlawOf(task) is { } flaw)
         {
             return new TrainingOutcome.Failed($"{what} cannot start: {flaw}.");
         }
 
-        try
+        using BatchLimits.Request request = processes.Limits.Begin(centre, CountBatchRows(task.Local));
+        while (true)
         {
-            using TrainerLease lease = processes.Take(examples, cancellation, centre, trains: true);
-            var state = new TrainerState(task);
-            Evaluation? received = task.Local.EvaluateFirst && tells ? ProcessEvaluator.Measure(lease, centre, isTraining: true, examples, model) : null;
-            TrainerMessage.Trained trained = lease.Process.Train(MessageOf(task, lease.Set), model, task.Objective?.Anchor, task.Objective?.Correction, update,
-                taken => processes.Progressed?.Invoke($"{what}: {taken} steps so far"), cancellation, task.Enough, state);
-            lease.IsStateless = trained.IsStateless;
-            processes.Succeeded();
-            processes.LastTrained = trained;
-            processes.Scoring.Observe(centre, trained);
-            IgnoresHeldOut |= trained.IgnoresHeldOut;
-            cancellation.ThrowIfCancellationRequested();
-            TrainingOutcome outcome = Checked(what, task, trained, received, model, update);
-            if (outcome is TrainingOutcome.Trained)
+            bool hasStarted = false;
+            try
             {
-                state.Save();
+                using TrainerLease lease = processes.Take(examples, cancellation, centre, trains: true);
+                hasStarted = true;
+                TrainingOutcome outcome = TrainIn(lease, what, task, model, update, cancellation);
+                request.Succeed(hasTrained: true);
+                return outcome;
             }
+            catch (TrainerException error)
+            {
+                cancellation.ThrowIfCancellationRequested();
 
-            return outcome;
+                // A script that counts its examples also makes its own batches.
+                if (!hasStarted || processes.Ready.CountsLater || !request.TryAgainAfter(error))
+                {
+                    TrainerException cause = request.Shortage ?? error;
+                    return new TrainingOutcome.Failed(processes.Tell(what, cause)) { Failure = cause.Classify() };
+                }
+            }
         }
-        catch (TrainerException error)
+    }
+
+    private int CountBatchRows(LocalTraining local)
+    {
+        int rows = (int)Math.Clamp(Examples, 1, int.MaxValue);
+        return local.BatchSize == 0 || local.GradientOnly ? rows : Math.Min(local.BatchSize, rows);
+    }
+
+    /// <exception cref="TrainerException">The trainer fails.</exception>
+    private TrainingOutcome TrainIn(
+        TrainerLease lease, string what, TrainingTask task, ReadOnlySpan<float> model, Span<float> update,
+        CancellationToken cancellation)
+    {
+        bool tells = task.Local.ExamplePrivacy is null || secrets.ReleasesMetrics;
+        var state = new TrainerState(task);
+        Evaluation? received = task.Local.EvaluateFirst && tells
+            ? ProcessEvaluator.Measure(lease, centre, isTraining: true, examples, model)
+            : null;
+        TrainerMessage.Trained trained = lease.Process.Train(
+            MessageOf(task, lease.Set), model, task.Objective?.Anchor, task.Objective?.Correction, update,
+            taken => processes.Progressed?.Invoke($"{what}: {taken} steps so far"), cancellation, task.Enough, state);
+        lease.IsStateless = trained.IsStateless;
+        processes.Succeeded();
+        processes.LastTrained = trained;
+        processes.Scoring.Observe(centre, trained);
+        IgnoresHeldOut |= trained.IgnoresHeldOut;
+        cancellation.ThrowIfCancellationRequested();
+        TrainingOutcome outcome = Checked(what, task, trained, received, model, update);
+        if (outcome is TrainingOutcome.Trained)
         {
-            cancellation.ThrowIfCancellationRequested();
-            return new TrainingOutcome.Failed(processes.Tell(what, error)) { Failure = error.Classify() };
+            state.Save();
         }
+
+        return outcome;
     }
 
     private TrainingOutcome Checked(string what, TrainingTask task, TrainerMessage.Trained trained, Evaluation? received, ReadOnlySpan<float> model, Span<float> update)
@@ -122,6 +153,7 @@ internal sealed class ProcessTrainer(TrainerProcesses processes, int centre, Exa
             Seed = new SeededRandom(task.RunSeed + ((ulong)task.Draw << 32), task.Round.Value, task.Client.Value, RandomPurpose.BatchOrder).NextUInt32(),
             Epochs = local.Epochs,
             BatchSize = local.BatchSize,
+            BatchMax = processes.Limits.Find(centre),
             LearningRate = local.LearningRate,
             Momentum = local.Momentum,
             WeightDecay = local.GradientOnly ? 0 : local.WeightDecay,

@@ -10,8 +10,7 @@ internal enum TrainerFailure
 internal sealed record Termination(TrainerFailure Kind, string Reason)
 {
     public static Termination OfMemory(long held, long limit) => new(TrainerFailure.Memory,
-        $"it used {held >> 20} MB of memory; the limit is {limit >> 20} MB (trainer.memory-max). A smaller training.batch-size "
-        + "needs less");
+        $"it used {held >> 20} MB of memory; the limit is {limit >> 20} MB (trainer.memory-max)");
 }
 
 internal static class TrainerFailures

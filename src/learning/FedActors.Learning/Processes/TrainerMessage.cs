@@ -297,6 +297,13 @@ public static class TrainerMessage
         /// <summary>The number of examples per batch; 0 for a single batch of all examples.</summary>
         public required int BatchSize { get; init; }
 
+        /// <summary>
+        /// The most examples to pass through the model at once; null for no limit. The number of steps stays the same: a step
+        /// adds up the gradients of its batch's parts or, if the user's loop takes it, uses only the first part.
+        /// </summary>
+        [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+        public int? BatchMax { get; init; }
+
         /// <summary>The learning rate.</summary>
         public required double LearningRate { get; init; }
 
@@ -540,5 +547,8 @@ public static class TrainerMessage
         /// <inheritdoc cref="SandboxLack.Name"/>
         [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
         public string? Lacks { get; init; }
+
+        [JsonIgnore]
+        public bool LacksMemory => Lacks == "memory";
     }
 }

@@ -7,6 +7,9 @@ namespace FedActors.Learning.Processes;
 /// <summary>Manages one trainer process from start to exit. It is not thread-safe.</summary>
 internal sealed class TrainerProcess : TrainerWorker
 {
+    // EX_OSERR of sysexits.h; see _errors.py.
+    private const int OutOfMemoryExitCode = 71;
+
     private const long OutputPerMinuteMax = 64 << 20;
 
     // Startup has a longer timeout than a training step, because a framework may take a minute to load if its files are not
@@ -304,6 +307,7 @@ internal sealed class TrainerProcess : TrainerWorker
             {
                 TrainerMessage.Failed failed = TrainerAnswers.Parse(frame.Text, TrainerJson.Default.Failed);
                 SandboxLack? lack = SandboxLack.Find(failed);
+                TrainerFailure kind = failed.LacksMemory ? TrainerFailure.Memory : TrainerFailure.Error;
                 failed = _command.IsCarried ? new(TrainerAnswers.Printable(failed.Reason)) : failed;
                 IsBusy = false;
                 if (lack is not null && LimitsPaths)
@@ -314,6 +318,7 @@ internal sealed class TrainerProcess : TrainerWorker
                 string advised = SandboxLack.AdviseOutside(lack, failed.Reason);
                 throw new TrainerException(advised, isOver: false, failed.IsShareable ? failed.Reason : null)
                 {
+                    Kind = kind,
                     NeedsSettings = failed.NeedsSettings, Output = _words.Tail(),
                 };
             }
@@ -369,6 +374,7 @@ internal sealed class TrainerProcess : TrainerWorker
         TrainerFailure kind = ended?.Kind ?? _process.ExitCode switch
         {
             0 => TrainerFailure.Protocol,
+            OutOfMemoryExitCode => TrainerFailure.Memory,
             > 128 => TrainerFailure.Crash,
             _ => TrainerFailure.Error,
         };

@@ -41,6 +41,7 @@ internal sealed class TrainerProcesses : IDisposable
         (_time, _failures, Output) = (time, new FailureStreak(time), new(command.IsCarried ? new MinuteCounter(time) : null));
         _places = new SemaphoreSlim(processesMax, processesMax);
         Scoring = new ScoringBatch(start.BatchSize);
+        Limits = new BatchLimits(text => WarnOnce(text, ValidationFailed ?? Output.Heard));
 
         // Every process may end up holding every site's examples, so limit each process's examples to a fraction of the total
         // memory limit.
@@ -91,6 +92,8 @@ internal sealed class TrainerProcesses : IDisposable
     public TrainerTensors Tensors { get; }
 
     public ScoringBatch Scoring { get; }
+
+    public BatchLimits Limits { get; }
 
     /// <summary>The latest training result, for a caller that runs one task at a time.</summary>
     public TrainerMessage.Trained? LastTrained { get; set; }
@@ -512,7 +515,7 @@ internal sealed class TrainerLease(TrainerProcesses owner, TrainerWorker process
 
     /// <summary>Returns a request to evaluate on the lease's examples.</summary>
     public TrainerMessage.Evaluate CreateQuestion(int centre) =>
-        new() { Set = set, Centre = centre, BatchSize = owner.Scoring.CountRows(centre) };
+        new() { Set = set, Centre = centre, BatchSize = owner.Limits.Apply(centre, owner.Scoring.CountRows(centre)) };
 
     public void Dispose() => owner.Return(this);
 }

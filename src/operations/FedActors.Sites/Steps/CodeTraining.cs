@@ -151,16 +151,22 @@ internal sealed class CodeTraining(RunGuard run) : IRunningCode, IDisposable
         return new(path);
     }
 
-    /// <summary>The same code would fail again, but the site can repair its sandbox.</summary>
+    /// <summary>The same code would fail again, but the site can repair its sandbox or find more memory.</summary>
     private void Decline(string what, TrainerException cause)
     {
-        if (_part.IsAccepted)
+        if (!_part.IsAccepted)
         {
-            Keep(cause.Details);
-            string why = $"{what}: {cause.Kind.Describe()}";
-            run.Withdraw(_part, cause.Kind == TrainerFailure.Sandbox ? new(DeclineCause.Unavailable, why, cause.Message)
-                : new(DeclineCause.Misfit, $"{why}. {UntrustedTrainer.Release}", why) { IsLasting = true });
+            return;
         }
+
+        Keep(cause.Details);
+        string why = $"{what}: {cause.Kind.Describe()}";
+        run.Withdraw(_part, cause.Kind switch
+        {
+            TrainerFailure.Memory => RunRefusal.OfFailure(NodeFailure.Memory) with { ForSite = why },
+            TrainerFailure.Sandbox => new(DeclineCause.Unavailable, why, cause.Message),
+            _ => new(DeclineCause.Misfit, $"{why}. {UntrustedTrainer.Release}", why) { IsLasting = true },
+        });
     }
 
     private void Keep(string details)

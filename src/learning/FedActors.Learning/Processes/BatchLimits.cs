@@ -1,0 +1,87 @@
+namespace FedActors.Learning.Processes;
+
+/// <summary>
+/// Knows how many examples each site can pass through its network at once: what the site has stated, or less after a lack of
+/// memory. Thread-safe.
+/// </summary>
+/// <param name="warn">Receives a sentence for the site's log when a limit has been lowered.</param>
+internal sealed class BatchLimits(Action<string> warn)
+{
+    private readonly ConcurrentDictionary<int, int?> _limits = new();
+
+    // The largest batch on which each site has trained.
+    private readonly ConcurrentDictionary<int, int> _trained = new();
+
+    /// <summary>Returns a site's <c>trainer.batch-max</c>.</summary>
+    public Func<int, int?> FindStated { get; set; } = _ => null;
+
+    /// <summary>Returns null if the site has no limit.</summary>
+    public int? Find(int site) => _limits.GetValueOrDefault(site) ?? FindStated(site);
+
+    public int Apply(int site, int rows) => Math.Min(rows, Find(site) ?? rows);
+
+    /// <param name="rows">The batch that the request would have without a limit.</param>
+    public Request Begin(int site, int rows) => new(this, site, Apply(site, rows));
+
+    private void Warn(string text) => warn(text);
+
+    /// <summary>One request to a trainer, with its retries. Unless one of them succeeds, disposal restores the limit.</summary>
+    internal sealed class Request(BatchLimits limits, int site, int firstRows) : IDisposable
+    {
+        private int _rows = firstRows;
+        private int? _limitToRestore = limits.Find(site);
+        private bool _isLowered;
+
+        /// <summary>The first lack of memory. It is the cause if a smaller batch fails in another way.</summary>
+        public TrainerException? Shortage { get; private set; }
+
+        /// <summary>Returns whether the request should be repeated, and sets the limit for that.</summary>
+        public bool TryAgainAfter(TrainerException error)
+        {
+            if (error.Classify() != NodeFailure.Memory)
+            {
+                return false;
+            }
+
+            // A process that leaks memory also fails on a batch that fits, and a new process then succeeds.
+            bool mayHaveLeaked = Shortage is null && _rows <= limits._trained.GetValueOrDefault(site);
+            Shortage ??= error;
+            if (mayHaveLeaked)
+            {
+                return true;
+            }
+
+            if (_rows == 1)
+            {
+                return false;
+            }
+
+            _rows = (_rows + 1) / 2;
+            (limits._limits[site], _isLowered) = (_rows, true);
+            return true;
+        }
+
+        public void Succeed(bool hasTrained)
+        {
+            if (hasTrained)
+            {
+                limits._trained[site] = _rows;
+            }
+
+            if (_isLowered)
+            {
+                _limitToRestore = _rows;
+                limits.Warn($"The trainer ran out of memory, so this site now passes at most {Figures.Count(_rows, "example")} "
+                    + $"through the network at once. To begin with that number, set trainer.batch-max = {_rows} at the site.");
+            }
+        }
+
+        public void Dispose()
+        {
+            if (_isLowered)
+            {
+                limits._limits[site] = _limitToRestore;
+            }
+        }
+    }
+}
