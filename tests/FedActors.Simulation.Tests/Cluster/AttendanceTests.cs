@@ -125,9 +125,7 @@ public sealed class AttendanceTests
         Assert.Equal(RunEndReason.RoundsDone, cluster.FirstRun.End!.Reason);
         int asked = events.OfType<RunEvent.RoundStarted>().Sum(started => started.Plan.Slots.Count);
         int lost = events.OfType<RunEvent.SlotEnded>().Count(ended => ended.Outcome is SlotOutcome.DroppedOut or SlotOutcome.Straggler);
-
-        // A dropout occurs at up to 1.2 times the expected duration, so a sixth of them occur after the work is done.
-        Assert.InRange((double)lost / asked, 0.17, 0.33);
+        Assert.InRange((double)lost / asked, 0.25, 0.35);
     }
 
     [Fact]

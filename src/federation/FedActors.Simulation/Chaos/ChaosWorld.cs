@@ -80,6 +80,7 @@ internal sealed record ChaosWorld
                 {
                     Probability = random.NextBool(0.3) ? random.NextDouble() * 0.4 : 0,
                     ReturnsAfter = TimeSpan.FromSeconds(1 + (random.NextDouble() * 20)),
+                    CostsUpdate = false,
                 },
                 Journal = new JournalFaultOptions { UnknownShare = random.NextBool(0.5) ? random.NextDouble() * 0.4 : 0 },
                 Faults = DrawFaults(random, centres, seeds, faultSpan, size.FaultsMax),

@@ -27,6 +27,7 @@ internal sealed class AggregatorProcess : IClientLinks
         Number = number;
         _secrets = new SeededSecrets(Run.Options.Seed, number, slot: 0);
         RunOptions run = Run.DescribesMachines ? Run.Options with { Demand = Run.Task.Demand } : Run.Options;
+        run = run with { RepeatsLostTasks = !Run.LosesVanishedUpdates };
         run = Run.Steering?.ApplyTo(run) ?? run;
         Bridge = run.IsRegion ? new RegionBridge() : null;
         Machine = new RunMachine(run, Run.Task.Strategy, CohortSamplers.For(run, _secrets), Run.Task.Configuration);

@@ -126,4 +126,10 @@ internal sealed record VanishOptions
     /// on the run's rounds. This is not a setting.
     /// </summary>
     public TimeSpan? Interval { get; init; }
+
+    /// <summary>
+    /// Whether a site that vanishes is certain to miss that attempt. Otherwise it may have delivered already, or return in
+    /// time. This is not a setting.
+    /// </summary>
+    public bool CostsUpdate { get; init; } = true;
 }

@@ -44,6 +44,10 @@ internal sealed class SimulatedRun
 
     public RunOptions Options { get; }
 
+    /// <summary>A query waits for its sites, so only a round of training can close without one that has vanished.</summary>
+    public bool LosesVanishedUpdates =>
+        Cluster.Options.Vanish is { Probability: > 0, CostsUpdate: true } && Options.Queries is null;
+
     public ClientOptions Client { get; }
 
     public TimeSpan StartsAt { get; }

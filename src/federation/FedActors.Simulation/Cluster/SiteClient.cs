@@ -15,6 +15,9 @@ internal sealed class SiteClient : IClientPort, ITrainingService
     private readonly SiteFollowUps? _followUps;
     private SiteTraining? _training;
 
+    // Whether the site must vanish before it delivers.
+    private bool _losesUpdate;
+
     public SiteClient(SiteProcess process, SimulatedRun run)
     {
         SimulatedCluster cluster = _cluster = run.Cluster;
@@ -159,6 +162,12 @@ internal sealed class SiteClient : IClientPort, ITrainingService
 
     public void Upload(TaskKey key, LocalUpdate.Ready update, IInbox<ClientInput> replyTo)
     {
+        if (_losesUpdate)
+        {
+            _cluster.Loop.After(TimeSpan.Zero, Vanish);
+            return;
+        }
+
         Signal(TaskSignalKind.UploadBegan, key);
         Run.Sent?.Invoke(Client, key, _training!.Model, update);
         _followUps?.OnSent(key);
@@ -207,10 +216,7 @@ internal sealed class SiteClient : IClientPort, ITrainingService
             * _cluster.Cues.SlowdownOf(Client);
     }
 
-    /// <summary>
-    /// Randomly decides whether the site drops out during this task. If it does, the dropout is scheduled for a random time
-    /// between now and shortly after the task's expected end.
-    /// </summary>
+    /// <summary>Randomly decides whether the site drops out at some time during this task.</summary>
     private void MayVanish(ClientMessage.TrainTask task)
     {
         VanishOptions vanish = _cluster.Options.Vanish;
@@ -221,14 +227,17 @@ internal sealed class SiteClient : IClientPort, ITrainingService
 
         TimeSpan expected = DrawDuration(task.Local) + Process.Device.DownloadOf(Run.Task.ModelBytes)
             + Process.Device.UploadOf((long)(Run.Task.ModelBytes * task.Local.Compression.BitsPerValue / 32));
-        _cluster.Loop.After(expected * (1.2 * _random.NextDouble()), () =>
+        _losesUpdate = Run.LosesVanishedUpdates;
+        _cluster.Loop.After(expected * (1.2 * _random.NextDouble()), Vanish);
+    }
+
+    private void Vanish()
+    {
+        if (IsAlive)
         {
-            if (IsAlive)
-            {
-                Process.Crash();
-                _cluster.StayAway(Client, vanish.ReturnsAfter);
-            }
-        });
+            Process.Crash();
+            _cluster.StayAway(Client, _cluster.Options.Vanish.ReturnsAfter);
+        }
     }
 
     private void Signal(TaskSignalKind kind, TaskKey key) => Run.Signalled?.Invoke(new TaskSignal(Client, kind, key.Round));

@@ -235,7 +235,8 @@ public sealed class RoundMachine
         // The sum's scale was chosen for the example count that the client originally reported, so a larger count is not
         // allowed.
         bool fits = input.Examples >= 1 && input.Examples <= Plan.Slots[slot].ExamplesMax;
-        if (isRestarted && (!_sum.AllowsRejoin || (isOpen && !fits)))
+        bool allowsRejoin = _sum.AllowsRejoin && _setting.Options.RepeatsLostTasks;
+        if (isRestarted && (!allowsRejoin || (isOpen && !fits)))
         {
             Lose(slot);
         }
@@ -257,7 +258,7 @@ public sealed class RoundMachine
                 case SlotOutcome.Training when !isAtWork: Ask(slot); break;
             }
         }
-        else if (outcome == SlotOutcome.DroppedOut && Phase == RoundPhase.Collecting && fits && _sum.AllowsRejoin)
+        else if (outcome == SlotOutcome.DroppedOut && Phase == RoundPhase.Collecting && fits && allowsRejoin)
         {
             Rebind(slot, input);
             Report(new RunEvent.SlotReopened(Plan.KeyOf(slot), input.Client));

@@ -122,6 +122,9 @@ public record RoundOptions
     /// <summary>The timeouts that are extended while work is at stake. Options that a program constructs have none.</summary>
     internal AdaptiveTimeouts AdaptiveTimeouts { get; init; }
 
+    /// <summary>Whether a site that restarts during an attempt gets its task again, if the kind of sum allows that.</summary>
+    internal bool RepeatsLostTasks { get; init; } = true;
+
     /// <summary>Whether a silent member keeps its task for a while.</summary>
     internal bool ToleratesSilence => AdaptiveTimeouts.HasFlag(AdaptiveTimeouts.Silence) && SilenceMax > TimeSpan.Zero;
 
