@@ -3,11 +3,15 @@ namespace FedActors.Core.Metrics;
 /// <summary>Compares a site's share of the data with its share of the work that is in the model.</summary>
 /// <param name="DataShare">Null if the site has not disclosed its number of rows.</param>
 /// <param name="WorkShare">The site's share of a round's counted work, averaged over the committed rounds.</param>
-/// <param name="Missed">The rounds and failed attempts that the site could have contributed to, but did not.</param>
+/// <param name="Missed">The committed rounds that the site could have contributed to, but did not.</param>
 /// <param name="TaskShare">The mean share of its task that the site completed; null if it was never counted.</param>
 internal sealed record SiteShare(
     int Centre, string Name, double? DataShare, double WorkShare, int Counted, int Missed, double? TaskShare)
 {
+    /// <summary><see cref="Missed"/>, and the failed attempts that lacked the site.</summary>
+    [JsonIgnore]
+    public int MissedAttempts { get; init; }
+
     /// <summary>Whether the site is missing from most rounds.</summary>
     public bool IsLeftOut { get; init; }
 

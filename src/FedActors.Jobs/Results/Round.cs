@@ -76,7 +76,11 @@ public sealed class Round
     public override string ToString()
     {
         string loss = TrainingLoss is null ? "" : $", training loss {TrainingLoss:G4}";
-        int asked = _row?.Asked ?? Contributors.Count + Stragglers.Count + Dropouts.Count + Refused.Count;
+
+        // A late update answers the task of an earlier round.
+        int asked = _row is null
+            ? Contributors.Count + Stragglers.Count + Dropouts.Count + Refused.Count
+            : Math.Max(_row.Asked, _row.Accepted + _row.Stragglers + _row.Silent + _row.Dropouts + _row.Refused);
         return $"round {Number}: {Figures.Count(_row?.Accepted ?? Contributors.Count, "update")} of {asked}{loss}";
     }
 }

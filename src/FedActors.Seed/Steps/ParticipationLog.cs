@@ -23,7 +23,8 @@ internal sealed class ParticipationLog(StepContext run)
 
         // The log already reports joins, departures and refusals.
         foreach (SiteShare site in LeftOut(shares)
-            .Where(site => site.Missed > 1 && fleet.Sites[site.Centre].Late > site.Counted && _warned.Count < WarnedMax && _warned.Add(site.Centre)))
+            .Where(site => site.MissedAttempts > 1 && fleet.Sites[site.Centre].Late > site.Counted
+                && _warned.Count < WarnedMax && _warned.Add(site.Centre)))
         {
             Warn(site);
         }

@@ -64,7 +64,8 @@ internal sealed class ParticipationReport(FleetEstimate fleet, RunOptions run, F
         bool hasJoins = sites.Values.Any(site => site.Presence is [<= 0, ..]);
         foreach ((int site, long examples) in expected.Take(SiteTracker.SitesMax + 1))
         {
-            sites.TryAdd(site, new SiteEstimate { Absent = hasJoins ? fleet.Opportunities : 0 });
+            var neverJoined = new SiteEstimate { Absent = fleet.Opportunities, InFailedAttempts = fleet.FailedOpportunities };
+            sites.TryAdd(site, hasJoins ? neverJoined : new());
             sites[site].Examples = sites[site].Examples > 0 ? sites[site].Examples : examples;
         }
 
@@ -149,14 +150,17 @@ internal sealed class ParticipationReport(FleetEstimate fleet, RunOptions run, F
 
     private SiteShare ShareOf(int number, SiteEstimate site, double rows, int medianCounted)
     {
-        int missed = site.Late + site.Refused + (int)Math.Round(site.Absent);
+        int missed = (int)Math.Round(site.MissedAttempts - site.InFailedAttempts);
         double? measured = site.Counted > 0 ? site.Work / site.Counted : null;
         var share = new SiteShare(
             number, nameOf(number), site.Examples > 0 ? site.Examples / rows : null, site.Share / Math.Max(1, fleet.Rounds),
             site.Counted, missed, FindWork(nameOf(number)) ?? measured)
         {
-            // In an asynchronous run, every site misses most versions.
-            IsLeftOut = missed > site.Counted && (run.Versions is null || 4 * site.Counted < medianCounted),
+            MissedAttempts = (int)Math.Round(site.MissedAttempts),
+
+            // A site that makes every attempt fail is left out too. In an asynchronous run, every site misses most versions.
+            IsLeftOut = (missed > site.Counted || (site.Counted == 0 && site.MissedAttempts > 0.5))
+                && (run.Versions is null || 4 * site.Counted < medianCounted),
             Events = SiteEvents.List(fleet, number, FindFailure(nameOf(number))),
         };
         if (site.Counted > 0 && share.Events is { } events && fleet.BestRound is int exported and > 0)
@@ -165,13 +169,8 @@ internal sealed class ParticipationReport(FleetEstimate fleet, RunOptions run, F
             share = share with { IsLeftOut = share.IsLeftOut && 2 * CountMissed(events, exported) > exported };
         }
 
-        if (AsksQueries && site.Counted == fleet.Rounds && site.Counted > 0)
-        {
-            // The run has waited for the site, so its failed attempts took nothing from the result.
-            share = share with { IsLeftOut = false };
-        }
-
-        if (site is { Counted: 0, Presence: [> 0, ..] } && missed == 0 && (run.SelectsAll || run.CohortSize >= fleet.Sites.Count))
+        if (site is { Counted: 0, Presence: [> 0, ..] } && share.MissedAttempts == 0
+            && (run.SelectsAll || run.CohortSize >= fleet.Sites.Count))
         {
             return share with
             {
@@ -238,8 +237,9 @@ internal sealed class ParticipationReport(FleetEstimate fleet, RunOptions run, F
             return $"it missed {absent} of {Figures.Count(fleet.LastRound, "round")}";
         }
 
-        int all = share.Missed + share.Counted;
-        return $"it missed {share.Missed} of {Figures.Count(all, all > fleet.Rounds ? "attempt" : "round")}";
+        return share.Missed > 0
+            ? $"it missed {share.Missed} of {Figures.Count(share.Missed + share.Counted, "round")}"
+            : $"it missed {share.MissedAttempts} of {Figures.Count(share.MissedAttempts, "attempt")}";
     }
 
     private NodeFailure? FindFailure(string site) => Failures?.TryGetValue(site, out NodeFailure found) == true ? found : null;

@@ -37,6 +37,13 @@ internal sealed record SiteEstimate
     /// <summary>The part of <see cref="Absent"/> in which the node was silent, or was running without a connection.</summary>
     public double Unreachable { get; set; }
 
+    /// <summary>The part of <see cref="Late"/>, <see cref="Refused"/> and <see cref="Absent"/> whose attempts failed.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public double InFailedAttempts { get; set; }
+
+    [JsonIgnore]
+    public double MissedAttempts => Late + Refused + Absent;
+
     /// <summary>The sum over the counted rounds of the work that the site did.</summary>
     public double Work { get; set; }
 
@@ -150,6 +157,10 @@ internal sealed record FleetEstimate
 
     /// <summary>What <see cref="SiteEstimate.Absent"/> is for a site that has never joined.</summary>
     public double Opportunities { get; set; }
+
+    /// <summary>The part of <see cref="Opportunities"/> whose attempts failed.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public double FailedOpportunities { get; set; }
 
     /// <summary>The number of values in the model.</summary>
     public int Dimension { get; set; }

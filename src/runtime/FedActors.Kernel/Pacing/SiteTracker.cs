@@ -67,7 +67,7 @@ internal sealed class SiteTracker
                 site.DownloadBytesPerSecond = node.DownloadBytesPerSecond ?? site.DownloadBytesPerSecond;
                 break;
             case RunEvent.MemberUnfit unfit: _sites.GetValueOrDefault(unfit.Client)?.IsPresent = false; break;
-            case RunEvent.RoundStarted started: OnAsked(now, started.Plan, 0); break;
+            case RunEvent.RoundStarted started: OnStarted(now, started.Plan); break;
             case RunEvent.ClientsInvited invited: OnAsked(now, invited.Plan, invited.FirstSlot); break;
             case RunEvent.ClientAsked asked: Track(asked.Client)?.Open = new TrackedTask(asked.Key.Round, now, 0); break;
             case RunEvent.SlotEnded ended when _sites.TryGetValue(ended.Client, out TrackedSite? site):
@@ -80,7 +80,7 @@ internal sealed class SiteTracker
                 break;
             case RunEvent.StoodStill stood when Fleet.Origin is not null: Note(stood.Standstill); break;
             case RunEvent.Postponed moved: _sites.Values.ToList().ForEach(site => site.Postpone(now, moved.Delay)); break;
-            case RunEvent.RoundFailed: OnAttemptEnded([]); break;
+            case RunEvent.RoundFailed: OnAttemptEnded([], hasFailed: true); break;
             case RunEvent.RoundCommitted { Record.IsRegrouping: false } committed:
                 NoteMissedDepartures(now);
                 _slowTasks.Compare(committed.Record.Round.Value);
@@ -225,6 +225,15 @@ internal sealed class SiteTracker
         }
     }
 
+    private void OnStarted(Instant now, RoundPlan plan)
+    {
+        OnAsked(now, plan, first: 0);
+        foreach (TrackedSite site in _sites.Values)
+        {
+            site.HasMissedStart = !site.IsPresent;
+        }
+    }
+
     private void OnAsked(Instant now, RoundPlan plan, int first)
     {
         (Fleet.Origin, _selected) = (Fleet.Origin ?? now.Microseconds, plan.HasRoom ? int.MaxValue : plan.Slots.Count);
@@ -301,7 +310,7 @@ internal sealed class SiteTracker
         Fleet.DownloadBitsSum += record.Cohort.Count * (Fleet.DownloadBits ?? 32);
         (Fleet.UploadBits, Fleet.DownloadBits) = (record.Encoding?.UploadBits, record.Encoding?.DownloadBits);
         FollowTaskLength(record.Control);
-        OnAttemptEnded(counted);
+        OnAttemptEnded(counted, hasFailed: false);
     }
 
     private void FollowTaskLength(TrainingControl? control)
@@ -319,24 +328,27 @@ internal sealed class SiteTracker
         }
     }
 
-    private void OnAttemptEnded(HashSet<TrackedSite> counted)
+    private void OnAttemptEnded(HashSet<TrackedSite> counted, bool hasFailed)
     {
         double chance = Math.Min(1, (double)_selected / Math.Max(1, _members));
         (Fleet.Opportunities, _hasSeenAttempt) = (Fleet.Opportunities + chance, true);
+        Fleet.FailedOpportunities += hasFailed ? chance : 0;
         foreach (TrackedSite site in _sites.Values)
         {
+            double missedBefore = site.Estimate.MissedAttempts;
             switch (counted.Contains(site) ? SlotOutcome.Counted : site.Outcome ?? site.Exclusion)
             {
                 case SlotOutcome.Declined or SlotOutcome.Refused: site.Estimate.Refused++; break;
                 case SlotOutcome.DroppedOut: site.Missed.AddAbsence(1); break;
-                case null when !site.IsPresent || site.IsSilent: site.Missed.AddAbsence(chance); break;
+                case null when !site.IsPresent || site.IsSilent || site.HasMissedStart: site.Missed.AddAbsence(chance); break;
                 case SlotOutcome.Straggler:
                 case null when (site.Late ?? site.Open) is not null:
                     site.Missed.AddOverdue(site.WasTransferring);
                     break;
             }
 
-            site.Outcome = null;
+            site.Estimate.InFailedAttempts += hasFailed ? site.Estimate.MissedAttempts - missedBefore : 0;
+            (site.Outcome, site.HasMissedStart) = (null, false);
         }
     }
 }

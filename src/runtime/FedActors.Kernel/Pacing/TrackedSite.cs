@@ -15,6 +15,9 @@ internal sealed class TrackedSite(SiteEstimate estimate, FleetEstimate fleet)
 
     public bool IsPresent { get; set; }
 
+    /// <summary>Whether the site was absent when the current attempt began.</summary>
+    public bool HasMissedStart { get; set; }
+
     public bool IsSilent { get; private set; }
 
     public TrackedTask? Open { get; set; }
