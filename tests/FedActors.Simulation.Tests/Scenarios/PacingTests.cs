@@ -27,6 +27,55 @@ public sealed class PacingTests
         Assert.InRange(auto.Summary.Accuracy!.Value, waiting.Summary.Accuracy!.Value - 0.03, 1);
     }
 
+    [Theory]
+    [InlineData("speed = 40")]
+    [InlineData("speed = 10")]
+    public void The_only_holder_of_a_class_counts_in_every_round_and_a_site_like_the_others_is_not_waited_for(string machine)
+    {
+        string[] ownClasses = ["training.automatic=true", "partition { kind = pathological, classes-per-centre = 2 }"];
+        Played auto = With(machine, ownClasses), waiting = With(machine, [.. ownClasses, "run.deadline=1d"]);
+        Played alike = With(machine, "training.automatic=true", "partition.kind=iid");
+
+        Assert.InRange(Odd(auto).Counted, 28, 30);
+        Assert.InRange(auto.Summary.Accuracy!.Value, waiting.Summary.Accuracy!.Value - 0.03, 1);
+        Assert.InRange(auto.Summary.VirtualSeconds / waiting.Summary.VirtualSeconds, 0, 0.33);
+        Assert.InRange(alike.Summary.VirtualSeconds, 0, 0.75 * auto.Summary.VirtualSeconds);
+    }
+
+    [Fact]
+    public void In_any_fleet_the_holders_of_each_class_do_the_minimum_of_their_work()
+    {
+        var random = new Random(7);
+        double Wide() => Math.Pow(10, (4 * random.NextDouble()) - 1);
+        for (int trial = 0; trial < 1000; trial++)
+        {
+            PacingPolicy.SiteSpeed[] sites = [.. Enumerable.Range(0, random.Next(2, 12)).Select(site =>
+                new PacingPolicy.SiteSpeed(Wide(), Wide(), Wide(), 0) { Classes = [0, 1 + (site == 0 ? 5 : random.Next(5))] })];
+            (double work, double before) = (random.NextDouble(), Wide());
+
+            double pace = PacingPolicy.ExtendForClasses(sites, before, work);
+
+            Assert.All(
+                sites.GroupBy(site => site.Classes![1]), same => Assert.InRange(PacingPolicy.WorkIn([.. same], pace), work, 1));
+            Assert.InRange(pace, before, Math.Max(before, 1.05 * sites.Max(site => site.Full)));
+            PacingPolicy.SiteSpeed[] alike = [.. sites.Select(site => site with { Classes = [0] })];
+            Assert.Equal(before, PacingPolicy.ExtendForClasses(alike, before, work));
+        }
+    }
+
+    [Theory]
+    [InlineData("run.uploads-min=1", "faults.vanish.returns-after=0s", 0.24, 0.36)]
+    [InlineData("run.uploads-min=3", "faults.vanish.returns-after=30s", 0.1, 0.4)]
+    public void Dropouts_cost_their_share_of_updates_and_a_site_misses_only_rounds_that_lack_it(
+        string quorum, string absence, double least, double most)
+    {
+        Played run = With("speed = 1000", "run.rounds=60", "faults.vanish.probability=0.3", quorum, absence);
+
+        IReadOnlyList<SiteShare> sites = run.Summary.Centres!.Participation!;
+        Assert.InRange(1 - (sites.Sum(site => site.Counted) / (5 * 60.0)), least, most);
+        Assert.All(sites, site => Assert.Equal(60, site.Counted + site.Missed));
+    }
+
     [Fact]
     public void A_straggler_whose_updates_arrive_well_after_its_time_limit_stops_earlier()
     {

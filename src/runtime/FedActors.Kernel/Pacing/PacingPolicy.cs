@@ -12,6 +12,8 @@ internal static class PacingPolicy
     // A round does at least this share of its cohort's work, and a run at least the work of this many full rounds.
     private const double WorkShareMin = 0.1, FullRoundsMin = 3;
 
+    private const double PaceStep = 1.05;
+
     // A sample makes a study's sums inexact, so a site may take this many times as long as the median site.
     private const double SumLagMax = 3;
 
@@ -51,7 +53,27 @@ internal static class PacingPolicy
         double pace = Math.Max(Math.Max(Slack * median, slowest), 1e-3), longest = sites.Max(site => site.Full);
         while (pace < longest && WorkIn(sites, pace) < workMin)
         {
-            pace *= 1.05;
+            pace *= PaceStep;
+        }
+
+        return pace;
+    }
+
+    /// <summary>
+    /// Lengthens a round until the holders of each class do as much of their work as the whole cohort must. The other sites
+    /// erase a class from the model in every round that lacks it, so a site that cannot keep pace does not count.
+    /// </summary>
+    public static double ExtendForClasses(IReadOnlyList<SiteSpeed> sites, double pace, double workMin)
+    {
+        ILookup<int, SiteSpeed> holders = sites.SelectMany(site => site.Classes ?? [], (site, label) => (site, label))
+            .ToLookup(each => each.label, each => each.site);
+        foreach (SiteSpeed[] group in holders.Where(group => group.Count() < sites.Count).Select(group => group.ToArray()))
+        {
+            double needed = workMin * group.Sum(site => site.Rows), longest = group.Max(site => site.Full);
+            while (pace < longest && group.Where(site => site.Shortest <= pace).Sum(site => site.CountRowsIn(pace)) < needed)
+            {
+                pace *= PaceStep;
+            }
         }
 
         return pace;
@@ -66,7 +88,7 @@ internal static class PacingPolicy
 
     /// <summary>Returns the share of the cohort's work that gets done in the given time.</summary>
     public static double WorkIn(IReadOnlyList<SiteSpeed> sites, double seconds) =>
-        sites.Sum(site => site.Rows * Math.Clamp((seconds - site.Fixed) / site.Compute, 0, 1)) / sites.Sum(site => site.Rows);
+        sites.Sum(site => site.CountRowsIn(seconds)) / sites.Sum(site => site.Rows);
 
     /// <summary>
     /// Returns the share of its task to which a site's update is scaled up: the cohort's share. The update never gets more
@@ -95,10 +117,15 @@ internal static class PacingPolicy
         /// <inheritdoc cref="SiteEstimate.DelaySeconds"/>
         public double Delay { get; init; }
 
+        /// <inheritdoc cref="Capabilities.Classes"/>
+        public IReadOnlyList<int>? Classes { get; init; }
+
         public double Full => Fixed + Compute;
 
         /// <summary>The shortest round in which the site does useful work.</summary>
         public double Shortest => Math.Min(Full, Fixed / CutRule.DelayShareMax);
+
+        public double CountRowsIn(double seconds) => Rows * Math.Clamp((seconds - Fixed) / Compute, 0, 1);
 
         /// <summary>A site's reported link speeds only divide the time that the aggregator has measured.</summary>
         public static SiteSpeed Of(SiteEstimate site, double transfers, double upload, bool canShorten)

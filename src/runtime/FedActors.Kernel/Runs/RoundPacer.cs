@@ -47,8 +47,7 @@ internal sealed class RoundPacer(RunMachine run)
         _nextCheck = plan.StartedAt;
         SiteSpeed?[] speeds = [.. plan.Slots.Select(SpeedOf)];
         SiteSpeed[] known = [.. speeds.OfType<SiteSpeed>()];
-        TimeSpan? pace = known.Length == 0 || 2 * known.Length < speeds.Length ? null
-            : Bounded(PaceOf(known, RunsAhead ? plan.UploadsMin : plan.UploadsWanted, WorkMin(Options.RoundsMax)));
+        TimeSpan? pace = known.Length == 0 || 2 * known.Length < speeds.Length ? null : ChoosePace(plan, known);
         double seconds = (pace ?? TrainingMax).TotalSeconds, work = pace is null ? 0 : WorkIn(known, seconds);
         _trainingPaces = AwaitsWholeTasks(plan, known) ? WholeTaskPacesMax : 1;
         _findsPace = pace is null;
@@ -146,6 +145,16 @@ internal sealed class RoundPacer(RunMachine run)
         }
     }
 
+    private TimeSpan ChoosePace(RoundPlan plan, SiteSpeed[] known)
+    {
+        double workMin = WorkMin(Options.RoundsMax);
+        double pace = PaceOf(known, RunsAhead ? plan.UploadsMin : plan.UploadsWanted, workMin);
+
+        // Outside a sample, other sites may have the same class.
+        bool asksAll = Options.SelectsAll || Options.CohortSize >= run.Sites.Fleet.Sites.Count;
+        return Bounded(asksAll ? ExtendForClasses(known, pace, workMin) : pace);
+    }
+
     private bool AwaitsWholeTasks(RoundPlan plan, SiteSpeed[] known) =>
         plan.Control is { TakesConvexSteps: true, AwaitsAll: true } && (known is []
             || known.Max(site => site.Full) <= WholeTaskPacesMax * Bounded(PaceOf(known, needed: 1, workMin: 0)).TotalSeconds);
@@ -153,6 +162,7 @@ internal sealed class RoundPacer(RunMachine run)
     private SiteSpeed? SpeedOf(PlannedSlot slot) =>
         run.Sites.Find(slot.Client) is { TimedTasks: > 0 } site && run.CapabilitiesOf(slot.Client) is var node
             ? SiteSpeed.Of(site, run.Setting.Rules.LinkSeconds(node), run.Setting.Rules.UploadSeconds(node), CanShorten(slot))
+                with { Classes = node?.Classes }
             : null;
 
     private bool CanShorten(PlannedSlot slot) => slot.Region is null && WorkMin(Options.RoundsMax) < 1
