@@ -53,14 +53,9 @@ internal static partial class TorchLibrary
         ((delegate* unmanaged<byte, void>)NativeLibrary.GetExport(_torch, name))(0);
     }
 
+    /// <summary>TorchSharp loads a copy in these folders by its path, even if the process already has another one.</summary>
     private static string? FindInProgram()
     {
-        // A trainer process is told which installation to use.
-        if (System.Reflection.Assembly.GetEntryAssembly() == typeof(TorchLibrary).Assembly)
-        {
-            return null;
-        }
-
         string[] folders = [AppContext.BaseDirectory, LibtorchFolders.LibrariesIn(AppContext.BaseDirectory)];
         return Array.Find(folders, folder => File.Exists(Path.Combine(folder, LibtorchFolders.FileName("torch_cpu"))));
     }
