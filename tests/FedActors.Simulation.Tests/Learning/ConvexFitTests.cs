@@ -6,6 +6,7 @@ using FedActors.Core.Strategies;
 using FedActors.Core.Vectors;
 using FedActors.Reports.Summaries;
 using FedActors.Simulation.Faults;
+using FedActors.Simulation.Cluster;
 using FedActors.Simulation.Scenarios;
 
 namespace FedActors.Simulation.Tests.Learning;
@@ -127,9 +128,14 @@ public sealed class ConvexFitTests : IDisposable
     {
         Write(Table.Collinear, seed: 9);
 
-        RunSummary run = Play("faults.vanish={ probability = 0.3, returns-after = 1s }").Summary;
+        var scenario = Scenario.Load(_directory["run.conf"], new ScenarioOverrides());
+        var restarts = new VanishOptions { Probability = 0.3, ReturnsAfter = TimeSpan.FromSeconds(1), CostsUpdate = false };
 
-        Assert.Equal(Play().Summary.ModelDigest, run.ModelDigest);
+        using var cluster = new SimulatedCluster(scenario.Task, scenario.Cluster with { Vanish = restarts });
+        cluster.Start();
+        cluster.Run(TimeSpan.FromDays(10));
+
+        Assert.Equal(Play().Summary.ModelDigest, $"{cluster.FirstRun.End!.Model}");
     }
 
     [Fact]
