@@ -10,7 +10,7 @@ internal sealed record SiteShare(
 {
     /// <summary><see cref="Missed"/>, and the failed attempts that lacked the site.</summary>
     [JsonIgnore]
-    public int MissedAttempts { get; init; }
+    public int MissedAttempts { get => Math.Max(field, Missed); init; }
 
     /// <summary>Whether the site is missing from most rounds.</summary>
     public bool IsLeftOut { get; init; }

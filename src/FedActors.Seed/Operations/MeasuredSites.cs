@@ -43,7 +43,7 @@ internal sealed class MeasuredSites(SeedState state, RunCatalog runs, SiteDirect
         HashSet<string> barred = [.. directory.Revoked, .. refused];
         SiteShare[]? shares = report.Shares(sites.Where(site => site.FirstSeen <= until && !barred.Contains(site.Site.Name))
             .Select(site => (site.Site.Client.Value, 0L)).Concat(unnumbered.Select((_, index) => (~index, 0L))));
-        return shares?.Select(site => site is { Counted: 0, Missed: 0 } && barred.Contains(site.Name)
+        return shares?.Select(site => site is { Counted: 0, MissedAttempts: 0 } && barred.Contains(site.Name)
             ? site with { Cause = null, Finding = null, Fix = null } : site).ToArray();
     }
 

@@ -10,7 +10,7 @@ internal sealed record PageAlarm(string Cause, string Concerns, string? Next)
 
     /// <summary>Returns an alarm for the first sites that are mostly left out of the model, unless they are joining.</summary>
     public static IEnumerable<PageAlarm> ListLeftOut(IReadOnlyList<SiteShare>? account, IReadOnlyList<PageSite> sites) =>
-        ParticipationReport.Findings(account).Where(site => site is { IsLeftOut: true, Missed: > 1 })
+        ParticipationReport.Findings(account).Where(site => site is { IsLeftOut: true, MissedAttempts: > 1 })
             .ExceptBy(sites.Where(site => site.Status == SiteStatus.Joining).Select(site => site.Client), site => site.Centre)
             .Take(LeftOutMax)
             .Select(site =>

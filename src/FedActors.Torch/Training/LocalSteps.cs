@@ -75,7 +75,7 @@ internal sealed class LocalSteps(Network network, NetworkTensors tensors, IExamp
         int batch = BatchOf(task, order.Length);
         for (int epoch = 0; epoch < task.Epochs; epoch++)
         {
-            if (batch < order.Length)
+            if (Math.Min(batch, task.BatchMax ?? batch) < order.Length)
             {
                 random.Shuffle(order.AsSpan());
             }

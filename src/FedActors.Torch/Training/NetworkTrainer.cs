@@ -144,7 +144,7 @@ internal sealed partial class NetworkTrainer(NetworkSource source, string device
         try
         {
             using DisposeScope scope = NewDisposeScope();
-            int rowsMin = task.ExamplePrivacy is null ? RowsMinOf(examples.Count, batch, model) : 1;
+            int rowsMin = task.ExamplePrivacy is null ? RowsMinOf(examples.Count, batch, task.BatchMax, model) : 1;
             TeacherTargets? teacher = AskTeacher(task, examples, anchor, rowsMin);
             BeginTask(task, model, turn);
             if (task.ExamplePrivacy is not null)
@@ -345,19 +345,20 @@ internal sealed partial class NetworkTrainer(NetworkSource source, string device
         MeasuresStatistics = true,
     };
 
-    private int RowsMinOf(int rows, int batch, float[] model)
+    private int RowsMinOf(int rows, int batch, int? batchMax, float[] model)
     {
-        if (_needsTwoRows is null && (batch == 1 || rows % batch == 1))
+        int part = Math.Min(batch, batchMax ?? batch);
+        if (_needsTwoRows is null && (part == 1 || batch % part == 1 || rows % batch % part == 1))
         {
             Tensors.Load(model);
             _needsTwoRows = Probe.NeedsTwoRows(Network);
-            if (_needsTwoRows == true && batch > 1)
+            if (_needsTwoRows == true && part > 1)
             {
                 Warn("a batch of one row is skipped, because batch normalisation needs two");
             }
         }
 
-        return _needsTwoRows != true ? 1 : batch > 1 ? 2 : throw new ShareableException("batch normalisation cannot train on "
+        return _needsTwoRows != true ? 1 : part > 1 ? 2 : throw new ShareableException("batch normalisation cannot train on "
             + "one example at a time. Set training.batch-size to 2 or more, and give each site at least two examples");
     }
 

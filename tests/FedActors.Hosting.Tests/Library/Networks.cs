@@ -86,6 +86,30 @@ public sealed class FailsAtSouth : Reconstruct
     }
 }
 
+public sealed class NormalisedNetwork : Module<Tensor, Tensor>
+{
+    private readonly Module<Tensor, Tensor> _layers;
+
+    public NormalisedNetwork(int features, int outputs)
+        : base(nameof(NormalisedNetwork))
+    {
+        _layers = Sequential(Linear(features, 8), BatchNorm1d(8), ReLU(), Linear(8, outputs));
+        RegisterComponents();
+    }
+
+    public override Tensor forward(Tensor input) =>
+        input.shape[0] <= 3 ? _layers.call(input) : throw new InsufficientMemoryException();
+}
+
+public sealed class ReportsInputs : Reconstruct
+{
+    public override void Train(AutoEncoder module, SiteTask task)
+    {
+        task.Report("inputs", task.Batches().Select(batch => batch["data"].sum().item<float>()).First());
+        base.Train(module, task);
+    }
+}
+
 public sealed class NeedsSmallBatches : Reconstruct
 {
     public override void Train(AutoEncoder module, SiteTask task)

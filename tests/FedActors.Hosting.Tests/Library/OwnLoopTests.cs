@@ -98,6 +98,40 @@ public sealed class OwnLoopTests : LibraryTest
     }
 
     [Fact]
+    public async Task A_network_with_batch_normalisation_trains_and_scores_in_the_parts_that_fit()
+    {
+        Job job = Mortality.WithNetwork<NormalisedNetwork>() with { Rounds = 2, BatchSize = 10, Deadline = Long };
+
+        RunResult result = await RunAsync(job);
+
+        Assert.All(result.Sites, site => Assert.Equal(2, site.RoundsCounted));
+        Assert.InRange(result.Scores["accuracy"].Value, 0.5, 1);
+    }
+
+    [Fact]
+    public void A_trainer_process_that_runs_out_of_memory_is_asked_again_with_smaller_batches()
+    {
+        File.WriteAllText(PathOf("small.conf"), $$"""
+            model { kind = module, assembly = "{{typeof(NormalisedNetwork).Assembly.Location}}", class = NormalisedNetwork }
+            data { source = blobs, centres = 2 }, run { rounds = 2, cohort = 2 }, training.batch-size = 10
+            """);
+
+        RunCommand("run", "small.conf", "--out", "small");
+
+        Assert.True(File.Exists(PathOf("small/model.safetensors")));
+    }
+
+    [Fact]
+    public async Task A_loop_gets_another_part_of_a_full_batch_in_each_round()
+    {
+        Job job = Job.Train<ReportsInputs>().With("training.batch-size", "full") with { Rounds = 3 };
+
+        RunResult result = await RunAsync(job, Site.From("north", Patient.Draw(0)).With("trainer.batch-max", 8));
+
+        Assert.Distinct(result.Rounds.Select(round => round.Metrics["train_inputs"]));
+    }
+
+    [Fact]
     public async Task The_model_depends_neither_on_the_place_nor_on_other_runs_and_the_program_keeps_its_random_numbers()
     {
         Job job = Job.Train<Reconstruct>() with { Rounds = 3, Deadline = Long };

@@ -150,7 +150,8 @@ internal sealed class ParticipationReport(FleetEstimate fleet, RunOptions run, F
 
     private SiteShare ShareOf(int number, SiteEstimate site, double rows, int medianCounted)
     {
-        int missed = (int)Math.Round(site.MissedAttempts - site.InFailedAttempts);
+        int lacking = Math.Max(0, fleet.Rounds - site.Counted);
+        int missed = Math.Min(lacking, (int)Math.Round(site.MissedAttempts - site.InFailedAttempts));
         double? measured = site.Counted > 0 ? site.Work / site.Counted : null;
         var share = new SiteShare(
             number, nameOf(number), site.Examples > 0 ? site.Examples / rows : null, site.Share / Math.Max(1, fleet.Rounds),

@@ -123,8 +123,9 @@ internal static class ScenarioSettings
             "The probability that a site vanishes during a task. The round then closes without that site, or fails if too few "
             + "updates arrive.")
         .Set("returns-after", Span, o => o.ReturnsAfter, (o, v) => o with { ReturnsAfter = v },
-            "How long a vanished site stays away before it rejoins. In training, it always misses the attempt in which it "
-            + "vanished, so with 0 s the probability is the share of updates that each round loses.")
+            "How long a vanished site stays away before it rejoins. A simulated site that crashes then never repeats its task, "
+            + "so with 0 s the probability is the share of updates that each attempt of training loses. With --live and in a "
+            + "comparison of policies, it can return in time.")
             .In(SettingScope.When("faults.vanish.probability above 0", use => use.Root.Double("faults.vanish.probability", 0) > 0));
 
     private static readonly SettingSection<AttackOptions> Attack = new SettingSection<AttackOptions>()

@@ -59,8 +59,7 @@ internal sealed class DirectTrainer : TrainerWorker
         catch (Exception error) when (error is not OperationCanceledException || !cancellation.IsCancellationRequested)
         {
             // The site repeats such a task without freezing or with smaller batches. A mistake in the code then fails again.
-            bool isRepeated = task.FreezesStatistics || NodeFailures.FindShortage(error) == NodeFailure.Memory;
-            throw isRepeated ? Wrap(error) : Report(error);
+            throw task.FreezesStatistics || error.IsLackOfMemory() ? Wrap(error) : Report(error);
         }
     }
 
@@ -71,7 +70,7 @@ internal sealed class DirectTrainer : TrainerWorker
 
         // Code that was written for a data set's test items may fail on its training items. The run then warns, as on a cluster.
         bool isForValidation = asked is { Rows: not null } or { WantsLabels: true } or { WantsStatistics: true };
-        return Call(() => _program.Evaluate(asked, weights), isOptional: isForValidation);
+        return Call(() => _program.Evaluate(asked, weights), isOptional: error => isForValidation || error.IsLackOfMemory());
     }
 
     public override void Dispose() => (_program as IDisposable)?.Dispose();
@@ -101,7 +100,7 @@ internal sealed class DirectTrainer : TrainerWorker
         return _model;
     }
 
-    private T Call<T>(Func<T> request, bool isOptional = false)
+    private T Call<T>(Func<T> request, Predicate<Exception>? isOptional = null)
     {
         try
         {
@@ -110,7 +109,7 @@ internal sealed class DirectTrainer : TrainerWorker
         }
         catch (Exception error)
         {
-            throw isOptional ? Wrap(error) : Report(error);
+            throw isOptional?.Invoke(error) == true ? Wrap(error) : Report(error);
         }
     }
 

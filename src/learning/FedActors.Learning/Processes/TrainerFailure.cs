@@ -15,6 +15,8 @@ internal sealed record Termination(TrainerFailure Kind, string Reason)
 
 internal static class TrainerFailures
 {
+    public static bool IsLackOfMemory(this Exception error) => NodeFailures.FindShortage(error) == NodeFailure.Memory;
+
     public static NodeFailure Classify(this TrainerException error) => error.Kind switch
     {
         TrainerFailure.Memory => NodeFailure.Memory,

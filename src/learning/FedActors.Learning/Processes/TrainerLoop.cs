@@ -66,7 +66,7 @@ public static partial class TrainerLoop
                 var failed = new TrainerMessage.Failed(error.Message)
                 {
                     IsShareable = error is ShareableException, NeedsSettings = error is TrainerException { NeedsSettings: true },
-                    IsDenied = IsDenied(error),
+                    IsDenied = IsDenied(error), Lacks = error.IsLackOfMemory() ? TrainerMessage.Failed.Memory : null,
                 };
                 pipe.Write(FrameKind.Failed, JsonSerializer.SerializeToUtf8Bytes(failed, TrainerJson.Default.Failed));
             }

@@ -531,6 +531,9 @@ public static class TrainerMessage
     /// <summary>The reason why a request failed.</summary>
     public sealed record Failed(string Reason)
     {
+        /// <summary>The value of <see cref="Lacks"/> after a failed allocation.</summary>
+        public const string Memory = "memory";
+
         /// <summary>Whether the reason contains no data, so that it may leave the site.</summary>
         [JsonPropertyName("is_tellable")]
         public bool IsShareable { get; init; }
@@ -547,8 +550,5 @@ public static class TrainerMessage
         /// <inheritdoc cref="SandboxLack.Name"/>
         [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
         public string? Lacks { get; init; }
-
-        [JsonIgnore]
-        public bool LacksMemory => Lacks == "memory";
     }
 }

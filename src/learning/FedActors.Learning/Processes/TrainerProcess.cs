@@ -307,7 +307,8 @@ internal sealed class TrainerProcess : TrainerWorker
             {
                 TrainerMessage.Failed failed = TrainerAnswers.Parse(frame.Text, TrainerJson.Default.Failed);
                 SandboxLack? lack = SandboxLack.Find(failed);
-                TrainerFailure kind = failed.LacksMemory ? TrainerFailure.Memory : TrainerFailure.Error;
+                bool lacksMemory = failed.Lacks == TrainerMessage.Failed.Memory;
+                TrainerFailure kind = lacksMemory ? TrainerFailure.Memory : TrainerFailure.Error;
                 failed = _command.IsCarried ? new(TrainerAnswers.Printable(failed.Reason)) : failed;
                 IsBusy = false;
                 if (lack is not null && LimitsPaths)
