@@ -28,6 +28,9 @@ internal sealed class SuccessorLines(RunCatalog runs, StudyResults studies, Func
         }
 
         string first = named.Link?.Line ?? run;
+
+        // The name is chosen first. A successor that another caller starts meanwhile then has that name, or is listed as open.
+        string name = NextRun.NameAfter($"{ShownText.Shorten(first, StemMax, "")}-1", IsTaken);
         RunEntry[] members = ListMembers(first);
         RunEntry[] successors = Array.FindAll(members, entry => entry.Record!.Link!.IsOfSuccessor);
         string accepted =
@@ -40,7 +43,6 @@ internal sealed class SuccessorLines(RunCatalog runs, StudyResults studies, Func
                 ? original with { Name = latest.Name, Data = latest.Data }
                 : latest;
             var settings = new SuccessorSettings(runs.Store, roster);
-            string name = NextRun.NameAfter($"{ShownText.Shorten(first, StemMax, "")}-1", IsTaken);
             return new RunLine(first, accepted, settings.Derive(options, name, first))
             {
                 Changes = settings.Changes is [] ? null : settings.Changes,
