@@ -532,7 +532,7 @@ public static class TrainerMessage
     public sealed record Failed(string Reason)
     {
         /// <summary>The value of <see cref="Lacks"/> after a failed allocation.</summary>
-        public const string Memory = "memory";
+        internal const string Memory = "memory";
 
         /// <summary>Whether the reason contains no data, so that it may leave the site.</summary>
         [JsonPropertyName("is_tellable")]
