@@ -1,5 +1,3 @@
-using FedActors.Analyses.Fitters.Trees;
-
 namespace FedActors.Analyses.PrivateMethods;
 
 /// <summary>What the paid answers say about a private model.</summary>
@@ -53,7 +51,7 @@ internal sealed record NoisyVerdict(ModelSummary Summary, HeldOutScores? Scores 
     {
         Training = result.Training is { } training ? training with { TestRows = Scores?.Rows ?? 0, Summary = Summary } : null,
         Summary = result.Training is null ? Summary : null,
-        Validation = Scores is null ? null : [new(TreeResult.TestScheme, Scores)],
+        Validation = Scores is null ? null : [new(ValidationResult.TestScheme, Scores)],
         Evidence = new ModelEvidence
         {
             Fit = fit is null ? null : fit with { Scores = Fit, Source = ColumnSource.Declaration }, OnData = Findings,

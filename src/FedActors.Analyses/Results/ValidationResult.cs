@@ -4,6 +4,9 @@ namespace FedActors.Analyses.Results;
 /// <param name="Scheme">The validation scheme, such as "5-fold cross-validation".</param>
 internal sealed record ValidationResult(string Scheme, HeldOutScores All)
 {
+    /// <summary>The <see cref="Scheme"/> of a model's test rows.</summary>
+    internal const string TestScheme = "hold-out validation";
+
     /// <summary>The scores of the individual sites whose policies allow them to be published.</summary>
     public IReadOnlyList<HeldOutScores>? Sites { get; init; }
 

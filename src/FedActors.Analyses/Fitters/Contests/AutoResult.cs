@@ -1,6 +1,5 @@
 using FedActors.Analyses.Features;
 using FedActors.Analyses.Fitters.Additive;
-using FedActors.Analyses.Fitters.Trees;
 using FedActors.Analyses.SavedModels.AutoModels;
 
 namespace FedActors.Analyses.Fitters.Contests;
@@ -47,7 +46,7 @@ internal sealed class AutoResult(ContestProblem problem, ContestOutcome state, P
             Tables = contest.Candidates is [] ? null : [ContestText.Tabulate(contest)],
             Training = training,
             Evidence = DescribeForecast(training),
-            Validation = Test is null ? null : [Test with { Scheme = TreeResult.TestScheme }],
+            Validation = Test is null ? null : [Test with { Scheme = ValidationResult.TestScheme }],
             Warnings = warnings is [] ? null : warnings,
             Model = new AutoModel(TrimPlan(), model).ToJson(),
         };

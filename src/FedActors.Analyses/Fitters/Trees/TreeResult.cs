@@ -9,8 +9,6 @@ namespace FedActors.Analyses.Fitters.Trees;
 /// </summary>
 internal static class TreeResult
 {
-    public const string TestScheme = "hold-out validation";
-
     /// <param name="test">The scores of the final model, or null without test rows.</param>
     /// <param name="partial">How far the run got, or null if it finished.</param>
     public static AnalysisResult Of(
@@ -33,7 +31,7 @@ internal static class TreeResult
                 ["features"] = model.Features.Count, ["trainingRows"] = outcome.Labels.Rows,
             },
             Training = training,
-            Validation = test is null ? null : [test with { Scheme = TestScheme }],
+            Validation = test is null ? null : [test with { Scheme = ValidationResult.TestScheme }],
             Warnings = warnings.Length == 0 ? null : warnings,
             Model = model.ToJson(),
         };

@@ -1,4 +1,3 @@
-using FedActors.Analyses.Fitters.Trees;
 using FedActors.Analyses.StatisticalMethods.Cox;
 
 namespace FedActors.Analyses.SavedModels.Rescoring;
@@ -64,7 +63,7 @@ internal sealed class ScoreComputation : IComputation<HeldOutState, ScoreQuery>
         HeldOutScoring scorer = CreateScorer();
         return EmptyResult with
         {
-            Validation = scorer.DetailTest(state) is { } test ? [test with { Scheme = TreeResult.TestScheme }] : null,
+            Validation = scorer.DetailTest(state) is { } test ? [test with { Scheme = ValidationResult.TestScheme }] : null,
             Summary = scorer.Summarise(state, Classes),
         };
     }

@@ -1,4 +1,3 @@
-using FedActors.Analyses.Fitters.Trees;
 using static FedActors.Reports.Tabular.Results.ResultDocument;
 
 namespace FedActors.Reports.Tabular.Results;
@@ -36,7 +35,7 @@ internal static class ValidationSection
     /// <param name="hasSummary">Whether the model's summary gives the pooled scores on the test rows.</param>
     public static void DrawOverall(ResultDocument page, IReadOnlyList<ValidationResult> schemes, bool hasSummary = false)
     {
-        bool IsSummarised(ValidationResult scheme) => hasSummary && scheme.Scheme == TreeResult.TestScheme;
+        bool IsSummarised(ValidationResult scheme) => hasSummary && scheme.Scheme == ValidationResult.TestScheme;
         if (!schemes.All(IsSummarised))
         {
             DrawScores(page, [.. schemes.Where(scheme => !IsSummarised(scheme))]);

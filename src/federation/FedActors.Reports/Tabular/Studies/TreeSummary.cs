@@ -1,4 +1,3 @@
-using FedActors.Analyses.Fitters.Trees;
 using FedActors.Analyses.SavedModels.AutoModels;
 
 namespace FedActors.Reports.Tabular.Studies;
@@ -21,7 +20,8 @@ internal sealed record TreeSummary(Sha256Digest Model, TrainingResult Training, 
             return null;
         }
 
-        ILookup<bool, ValidationResult> schemes = (trees.Validation ?? []).ToLookup(each => each.Scheme == TreeResult.TestScheme);
+        ILookup<bool, ValidationResult> schemes =
+            (trees.Validation ?? []).ToLookup(each => each.Scheme == ValidationResult.TestScheme);
         return new(StudyModels.Find(result)!.Digest, training, schemes[true].FirstOrDefault()?.All, [.. schemes[false]])
         {
             CountsSteps = trees.Kind == StudyPlan.PrivateModelKind,

@@ -1,5 +1,3 @@
-using FedActors.Analyses.Fitters.Trees;
-
 namespace FedActors.Reports.Tabular.Studies;
 
 /// <summary>A model's performance on held-out rows as plain text.</summary>
@@ -9,7 +7,7 @@ internal static class ValidationText
 
     /// <param name="hasSummary">Whether the model's summary gives the pooled scores on the test rows.</param>
     public static IEnumerable<string> Lines(IReadOnlyList<ValidationResult> schemes, bool hasSummary = false) =>
-        schemes.SelectMany(scheme => !hasSummary || scheme.Scheme != TreeResult.TestScheme ? Lines(scheme)
+        schemes.SelectMany(scheme => !hasSummary || scheme.Scheme != ValidationResult.TestScheme ? Lines(scheme)
             : scheme.Sites is { Count: > 1 and <= SitesShownMax } sites
                 ? ["", "  Test rows by site", .. BySite(sites).Skip(1)] : []);
 
