@@ -48,11 +48,12 @@ public sealed class PageStatementTests
         federation.Seed();
         federation.StartNode(0, Speed, Cluster.AllowsUnmasked);
         Array.ForEach([1, 2], site => federation.StartNode(site, Speed));
-        federation.Start("main", $"{Endless}, {AllThree}, training.automatic = false");
+        federation.Start("main", $"{Endless}, {AllThree}, run {{ uploads-min = 2, deadline = 3s }}, training.automatic = false");
 
-        // Only the first site accepts a run without masks. Its long tasks take the node's only training slot.
+        // Only the first site accepts a run without masks. Its first task holds the node's only training slot for the whole
+        // test. Between shorter tasks, the slot is reserved for the main run, and the node would be late only now and then.
         (int code, string errors) = federation.Start("other", $$"""
-            {{Endless}}, training { automatic = false, epochs = 30 }, aggregation.encryption = none
+            {{Endless}}, training { automatic = false, epochs = 10000 }, aggregation.encryption = none
             run { cohort = 1, members-min = 1, uploads-min = 1, deadline = 1h }
             """, "--now");
         Assert.True(code == 0, errors);
