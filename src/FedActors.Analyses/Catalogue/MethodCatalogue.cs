@@ -21,7 +21,7 @@ internal sealed class MethodCatalogue(IReadOnlyList<IAnalysisMethod> methods)
         new KaplanMeierMethod(),
         new DescribeMethod(),
         new CountMethod(),
-        new TreesMethod(),
+        new TreesMethod { CompareAlone = ContestAlone.Compare },
         new AutoMethod(),
         new PrivateModelMethod(),
         new ScoreMethod(new GlmMethod(), new CoxMethod(), new TreesMethod(), new AutoMethod(), new PrivateModelMethod()),

@@ -1,5 +1,4 @@
 using FedActors.Analyses.Fitters.Boosting;
-using FedActors.Analyses.Fitters.Contests;
 using FedActors.Analyses.SavedModels.TreeModels;
 
 namespace FedActors.Analyses.Fitters.Trees;
@@ -30,6 +29,9 @@ internal sealed class TreeTraining(TreeProblem problem)
     private readonly PredictionTarget _target = TrainedFolds.TargetOf(problem.Classes);
     private JsonElement? _forSites;
 
+    /// <inheritdoc cref="TreesMethod.CompareAlone"/>
+    public Func<TreeProblem, ISiteData, HeldOut, DeferredComparison>? CompareAlone { get; init; }
+
     public TreeTrainingState Start() =>
         new(_boost.Start(), null) { Fit = problem.Study.Cohort is null ? null : FittedSites.None };
 
@@ -56,9 +58,9 @@ internal sealed class TreeTraining(TreeProblem problem)
         Scorer(query.Model).Answer(query.Scores!, data, sum);
 
         // The model that a site gets after a refit has no test rows left.
-        if (problem.Study.Uses(Capability.Refit))
+        if (problem.Study.Uses(Capability.Refit) && CompareAlone is { } compare)
         {
-            data.Defer?.Invoke(ContestAlone.Compare(problem, data, PredictTestRows(query.Model!.Value, data)));
+            data.Defer?.Invoke(compare(problem, data, PredictTestRows(query.Model!.Value, data)));
         }
     }
 

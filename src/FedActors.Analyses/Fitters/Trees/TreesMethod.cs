@@ -10,6 +10,9 @@ internal sealed class TreesMethod : IPredictiveMethod
 
     public string Kind => Name;
 
+    /// <summary>Compares the predictions for a site's test rows with those of a model that it could have trained alone.</summary>
+    public Func<TreeProblem, ISiteData, HeldOut, DeferredComparison>? CompareAlone { get; init; }
+
     int IAnalysisMethod.RoundsMax => int.MaxValue;
 
     /// <summary>Always empty, because this method's settings are derived from the settings of the training run.</summary>
@@ -27,8 +30,9 @@ internal sealed class TreesMethod : IPredictiveMethod
         return options.Label is "" ? needs : needs.WithLabel(options.Label, options.IsRegression || !settings.Has("regression"));
     }
 
-    public Computation Create(AnalysisSettings settings, Study study) =>
-        Computation.Of(new TreeTraining(new TreeProblem(TreeOptions.Read(settings), study)), TreeTrainingJson.Default);
+    public Computation Create(AnalysisSettings settings, Study study) => Computation.Of(
+        new TreeTraining(new TreeProblem(TreeOptions.Read(settings), study)) { CompareAlone = CompareAlone },
+        TreeTrainingJson.Default);
 
     /// <summary>
     /// A fold's model is sent to the sites, so it contains only splits and leaf values, without node statistics.
