@@ -27,6 +27,9 @@ internal sealed class LocalSteps(Network network, NetworkTensors tensors, IExamp
     public static int BatchOf(TrainerMessage.Train task, int rows) =>
         task.BatchSize == 0 || (task.GradientOnly && task.StepsMax != 1) ? rows : Math.Min(task.BatchSize, rows);
 
+    /// <summary>Returns how many examples of a batch pass through the network at once.</summary>
+    public static int PartOf(TrainerMessage.Train task, int batch) => Math.Min(batch, task.BatchMax ?? batch);
+
     public void Dispose()
     {
         tensors.ForgetGradients();
@@ -75,7 +78,7 @@ internal sealed class LocalSteps(Network network, NetworkTensors tensors, IExamp
         int batch = BatchOf(task, order.Length);
         for (int epoch = 0; epoch < task.Epochs; epoch++)
         {
-            if (Math.Min(batch, task.BatchMax ?? batch) < order.Length)
+            if (PartOf(task, batch) < order.Length)
             {
                 random.Shuffle(order.AsSpan());
             }
@@ -91,7 +94,7 @@ internal sealed class LocalSteps(Network network, NetworkTensors tensors, IExamp
     private double AddGradients(ReadOnlySpan<int> rows)
     {
         // A user's network gets the whole batch if that fits, because layers such as batch normalisation combine its examples.
-        int chunk = Math.Min(network.IsBuiltIn ? network.ChunkRows : rows.Length, task.BatchMax ?? int.MaxValue);
+        int chunk = PartOf(task, network.IsBuiltIn ? network.ChunkRows : rows.Length);
         double sum = 0;
         for (int start = 0; start + RowsMin <= rows.Length; start += chunk)
         {

@@ -34,7 +34,7 @@ internal sealed class LoopTraining(
 
     public override SiteState State => _state ??= new SiteState(turn.StateBefore, Device);
 
-    public override int BatchSize => Math.Min(BatchOfRun, task.BatchMax ?? int.MaxValue);
+    public override int BatchSize => LocalSteps.PartOf(task, BatchOfRun);
 
     public override int Seed => (int)(task.Seed & int.MaxValue);
 

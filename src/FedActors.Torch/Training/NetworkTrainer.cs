@@ -144,7 +144,7 @@ internal sealed partial class NetworkTrainer(NetworkSource source, string device
         try
         {
             using DisposeScope scope = NewDisposeScope();
-            int rowsMin = task.ExamplePrivacy is null ? RowsMinOf(examples.Count, batch, task.BatchMax, model) : 1;
+            int rowsMin = task.ExamplePrivacy is null ? RowsMinOf(task, examples.Count, model) : 1;
             TeacherTargets? teacher = AskTeacher(task, examples, anchor, rowsMin);
             BeginTask(task, model, turn);
             if (task.ExamplePrivacy is not null)
@@ -345,9 +345,9 @@ internal sealed partial class NetworkTrainer(NetworkSource source, string device
         MeasuresStatistics = true,
     };
 
-    private int RowsMinOf(int rows, int batch, int? batchMax, float[] model)
+    private int RowsMinOf(TrainerMessage.Train task, int rows, float[] model)
     {
-        int part = Math.Min(batch, batchMax ?? batch);
+        int batch = LocalSteps.BatchOf(task, rows), part = LocalSteps.PartOf(task, batch);
         if (_needsTwoRows is null && (part == 1 || batch % part == 1 || rows % batch % part == 1))
         {
             Tensors.Load(model);
@@ -358,8 +358,13 @@ internal sealed partial class NetworkTrainer(NetworkSource source, string device
             }
         }
 
-        return _needsTwoRows != true ? 1 : part > 1 ? 2 : throw new ShareableException("batch normalisation cannot train on "
-            + "one example at a time. Set training.batch-size to 2 or more, and give each site at least two examples");
+        if (_needsTwoRows != true)
+        {
+            return 1;
+        }
+
+        return part > 1 ? 2 : throw new ShareableException("batch normalisation cannot train on one example at a time. Set "
+            + "training.batch-size to 2 or more, and give each site at least two examples");
     }
 
     private string? PrivacyFlaw() =>

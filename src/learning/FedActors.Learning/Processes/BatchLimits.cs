@@ -28,9 +28,11 @@ internal sealed class BatchLimits(Action<string> warn)
     /// <summary>One request to a trainer, with its retries. Unless one of them succeeds, disposal restores the limit.</summary>
     internal sealed class Request(BatchLimits limits, int site, int firstRows) : IDisposable
     {
+        private readonly int? _limitBefore = limits.Find(site);
         private int _rows = firstRows;
-        private int? _limitToRestore = limits.Find(site);
-        private bool _isLowered;
+
+        // Whether the limit has been lowered, and no request has succeeded with it yet.
+        private bool _isUntried;
 
         /// <summary>The first lack of memory. It is the cause if a smaller batch fails in another way.</summary>
         public TrainerException? Shortage { get; private set; }
@@ -57,7 +59,7 @@ internal sealed class BatchLimits(Action<string> warn)
             }
 
             _rows = (_rows + 1) / 2;
-            (limits._limits[site], _isLowered) = (_rows, true);
+            (limits._limits[site], _isUntried) = (_rows, true);
             return true;
         }
 
@@ -68,9 +70,9 @@ internal sealed class BatchLimits(Action<string> warn)
                 limits._trained[site] = _rows;
             }
 
-            if (_isLowered)
+            if (_isUntried)
             {
-                _limitToRestore = _rows;
+                _isUntried = false;
                 limits.Warn($"The trainer ran out of memory, so this site now passes at most {Figures.Count(_rows, "example")} "
                     + $"through the network at once. To begin with that number, set trainer.batch-max = {_rows} at the site.");
             }
@@ -78,9 +80,9 @@ internal sealed class BatchLimits(Action<string> warn)
 
         public void Dispose()
         {
-            if (_isLowered)
+            if (_isUntried)
             {
-                limits._limits[site] = _limitToRestore;
+                limits._limits[site] = _limitBefore;
             }
         }
     }
