@@ -58,6 +58,10 @@ class Evaluator:
         fields, _ = self._measure(batches, data, centre, wants_answers=True)
         return fields if batches.examples else {}
 
+    def pass_once(self, data: Any, centre: int) -> None:
+        """Passes each example through the model exactly once."""
+        self._measure(self.make_batches(data, centre), None, centre, wants_answers=False)
+
     def make_batches(self, data: Any, centre: int) -> TestBatches:
         first = None if self._module is None else next(self._module.parameters(), None)
         return TestBatches(data, centre, None if first is None else first.device, self._progress, self.batch_size)

@@ -8,7 +8,7 @@ import sys
 from typing import Any, Callable, Iterator
 
 from . import _session as session
-from . import _state, _statistics, _steps
+from . import _layer_inputs, _state, _statistics, _steps
 from ._batches import SiteData, of_site
 from ._errors import ShareableError, describe_lack, warn_once
 from ._evaluation import Evaluator
@@ -72,6 +72,7 @@ def tasks(
         "has_tests": test is not None or evaluate is not None,
         "selects_rows": True,
         "measures_statistics": bool(_statistics.list_layers(trained)),
+        "measures_inputs": isinstance(trained, TorchModel),
         # Only the first rank of torchrun has a pipe.
         "fetches": session.ranks is None,
         "finishes": session.finishes,
@@ -129,6 +130,9 @@ def tasks(
                 if text.get("wants_statistics"):
                     run = functools.partial(evaluator.measure, wanted, False, centre)
                     pipe.write(EVALUATED, {"examples": 0}, _statistics.measure(trained, run))
+                elif text.get("wants_inputs_of"):
+                    run = functools.partial(evaluator.pass_once, wanted, centre)
+                    pipe.write(EVALUATED, {"examples": 0}, _layer_inputs.collect(trained, text["wants_inputs_of"], run))
                 else:
                     pipe.write(EVALUATED, *evaluator.measure(wanted, text["wants_answers"], centre))
         except Exception as error:

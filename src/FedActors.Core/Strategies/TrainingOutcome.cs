@@ -22,6 +22,9 @@ public abstract record TrainingOutcome
         /// <summary>Whether a reported metric was omitted. The trainer has logged the reason.</summary>
         public bool HasMetricProblem { get; init; }
 
+        /// <summary>Whether the update holds the class sums that the task has asked for.</summary>
+        internal bool HasSums { get; init; }
+
         /// <summary>A fall-back that the trainer took, for the site's own log; null if it took none.</summary>
         internal string? Notice { get; init; }
 

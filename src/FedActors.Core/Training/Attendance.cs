@@ -42,7 +42,7 @@ internal sealed class Attendance(RunOptions options, Func<ClientId, bool> isMemb
             SiteRows = (long)(squares / rows),
             Seen = [.. control.Seen.Concat(joined.Select(slot => slot.Client.Value)).Take(SitesMax)],
         };
-        return plan.Round.Value == 1 ? control : Prolong(control, plan.Round.Value - 1);
+        return plan.Round.Value == 1 ? control : Prolong(control, plan.Round.Value - 1) with { ArrivedAt = plan.Round.Value };
     }
 
     /// <summary>Returns the sites that can be expected to teach the model in or around this round.</summary>

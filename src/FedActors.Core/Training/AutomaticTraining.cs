@@ -40,6 +40,9 @@ internal sealed record AutomaticTraining(ModelFamily Family, string? WhyNotValid
     /// <summary>Whether a user's network may train fewer steps than its epochs have, if the sites are unlike.</summary>
     public bool ShortensTasks { get; init; }
 
+    /// <summary>Whether the sites can measure the inputs of the network's last layer, so that it can be fitted to sums.</summary>
+    public bool FitsLastLayer { get; init; }
+
     /// <summary>Whether the user's code is a script, which need not use the task's batches.</summary>
     public bool IsScript { get; init; }
 

@@ -62,13 +62,20 @@ internal sealed class Election(AutomaticTraining may, TrainingControl control, i
         // In the first rounds and after a join, the loss swings although the network does not overfit.
         bool isSteady = !may.IsLinear && round > StepKind.PatienceMin && !control.HasRecentJoin(round);
         bool hasRisen = ValidationScore.Pool(model.Scores) > StepKind.Overfit * PoolOn(finalist, model.Scores);
-        return isSteady && hasRisen ? finalist with { PrecedesOverfitting = true } : finalist;
+        bool isAlike = finalist.Sums.HasValue == model.Sums.HasValue;
+        return isSteady && isAlike && hasRisen ? finalist with { PrecedesOverfitting = true } : finalist;
     }
 
     private Finalist Elect(List<Finalist> finalists) => finalists.Aggregate((best, later) => Beats(later, best) ? later : best);
 
     private bool Beats(Finalist later, Finalist earlier)
     {
+        // The earlier model has no scores on the rows of a class that it has never been taught.
+        if (later.Sums is not null && earlier.Round < control.NewClassAt && later.Round >= control.NewClassAt)
+        {
+            return true;
+        }
+
         bool Counts(ValidationScore score) => score.Sites.Except(control.Excluded ?? []).Any()
             && earlier.FindScore(score.Sites) is { } other && !(score.IsStandIn && other.IsStandIn);
         ValidationScore[] shared = [.. later.Scores.Where(Counts)];

@@ -24,11 +24,10 @@ internal sealed class FinalistRecall(RunOptions options, Func<int, bool> permits
         }
 
         int[] asked = [.. plan.Slots.Select(slot => slot.Client.Value)];
-        bool isUnseen = evidence.Latest.SelectMany(score => score.Sites).Intersect(asked).Except(best.Cohort).Any();
 
         // Two sums for one model reveal the sites that are in only one of them, and any site may miss the second.
         bool isPermitted = options.Encryption is null || asked.Union(best.Cohort).All(permitsOwnSums);
-        if (!isUnseen || !isPermitted || IsOvertaken(control, best, evidence.Latest))
+        if (!isPermitted || !(HasBeatenFit(control, best, round) || NeedsScores(control, best, asked, round)))
         {
             return control;
         }
@@ -68,6 +67,24 @@ internal sealed class FinalistRecall(RunOptions options, Func<int, bool> permits
         }
     }
 
+    /// <summary>Whether the last fit has replaced the best model's layer by a worse one.</summary>
+    private static bool HasBeatenFit(TrainingControl control, Finalist best, int round) =>
+        control.LastLayer is { Failures: > 0, Last: { } fit } && round == fit.Round + 2
+        && best.Round >= fit.Began - 1 && best.Round < fit.Round;
+
+    /// <summary>Whether the model is from before a newcomer's arrival, and the others have not found a later one better.</summary>
+    private bool NeedsScores(TrainingControl control, Finalist best, int[] asked, int round)
+    {
+        IReadOnlyList<ValidationScore> latest = control.Evidence!.Latest;
+        bool isUnseen = latest.SelectMany(score => score.Sites).Intersect(asked).Except(best.Cohort).Any();
+        bool isDue = control.HasRecentJoin(round) && best.Round < control.ArrivedAt - 1;
+
+        // While all classes are present, a new fit takes the newcomer in without discarding any training.
+        bool canFitAgain = best.Sums is not null && control.Protection?.Classes is null;
+        return isUnseen && isDue && !canFitAgain && !MayLeadByOvershoot(control, best, round)
+            && !IsOvertaken(control, best, latest);
+    }
+
     /// <summary>
     /// Whether the model leads only because some of its sites have missed a few rounds, while the others prefer the latest one.
     /// Returning to it would discard their progress.
@@ -84,9 +101,8 @@ internal sealed class FinalistRecall(RunOptions options, Func<int, bool> permits
     {
         bool ownsCourse = options is { Automatic.ChoosesOptimizer: true, Goal: null, Rule: null }
             && control is { TakesConvexSteps: false, AnnealsAfter: null, Handovers: null };
-        bool isDue = control.HasRecentJoin(round) && best.Round < control.JoinedAt && best.RecalledIn != round - 1;
         bool canMakeUpRounds = options.RoundsMax - round > round - best.Round;
-        return ownsCourse && isDue && canMakeUpRounds && !MayLeadByOvershoot(control, best, round);
+        return ownsCourse && canMakeUpRounds && best.RecalledIn != round - 1;
     }
 
     /// <summary>A user's network soon overtakes a model from just before the join, unless it really overfits.</summary>

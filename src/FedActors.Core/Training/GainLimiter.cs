@@ -20,7 +20,8 @@ internal static class GainLimiter
     public static double? Follow(TrainingControl control, Finalist model, double gain, bool isBest)
     {
         bool precedesJoin = model.Round <= control.JoinedAt;
-        if (!precedesJoin && HasOvershot(control.Evidence ?? ValidationEvidence.None, model))
+        bool followsFit = control.LastLayer?.Last?.Round >= model.Round - 1;
+        if (!precedesJoin && !followsFit && HasOvershot(control.Evidence ?? ValidationEvidence.None, model))
         {
             double least = control.AreSitesUnlike ? UnlikeLimitMin : LimitMin;
             return Math.Max(least, Math.Min(gain / 2, control.GainLimit ?? double.MaxValue));

@@ -49,6 +49,12 @@ internal static class LocalRound
             trained = trained with { Examples = Math.Clamp(tested?.Examples ?? 1, 1, trained.Examples) };
         }
 
+        // A trainer that knows no class sums has trained instead, and a site's own bound on updates would distort them.
+        if (task.Local.Automatic is { Sums: not null } && !(trained.HasSums && centre is { PermitsOwnSums: true, ClipNorm: null }))
+        {
+            Array.Clear(update);
+        }
+
         var guard = new UpdateGuard(centre, strategy, task, model, cancellation);
         bool isFaulty = guard.Contain(update, trained);
         Compensate(strategy, task, trained.Steps, model.Shape, update);
@@ -172,6 +178,9 @@ internal sealed record LocalCentre(ITrainer Trainer) : ISiteWork
 
     /// <inheritdoc cref="TrainingTask.ValidationMin"/>
     public int? ValidationMin { get; init; }
+
+    /// <summary>Whether the site lets the seed node learn its class sums. Otherwise it sends zeros in their place.</summary>
+    public bool PermitsOwnSums { get; init; } = true;
 
     /// <summary>The reason why the site declines evaluation-only runs; null if it can evaluate.</summary>
     public string? EvaluationFlaw { get; init; }

@@ -109,9 +109,10 @@ internal sealed class StatisticsPlanner(RunOptions options)
 
     private static bool IsConclusive(TrainingControl control, StatisticsCheck check, Comparison comparison)
     {
-        // A round that returns to a finalist discards what it has refreshed.
+        // A round that returns to a finalist discards what it has refreshed, and one that asks for sums refreshes nothing.
         int previous = comparison.Round - 1;
-        bool isFresh = check.RefreshesIn == previous && control.Evidence?.FindRecalledIn(previous) is null;
+        bool isFresh = check.RefreshesIn == previous && control.Evidence?.FindRecalledIn(previous) is null
+            && control.LastLayer?.SummedIn != previous;
         return isFresh || check.IsFrozen || check.OwnSince is not null || comparison.Misfit <= comparison.MisfitMin;
     }
 

@@ -69,7 +69,9 @@ internal abstract class StepKind(RunOptions options)
     private bool Overfits(TrainingControl control, double loss, int dimension)
     {
         ValidationHistory past = control.History!;
-        if (Math.Min(loss, past.Last) <= Overfit * past.Best)
+
+        // A trained layer is worse than a fitted one without any overfitting.
+        if (Math.Min(loss, past.Last) <= Overfit * past.Best || control.Evidence?.Winner is { Sums: not null })
         {
             return false;
         }

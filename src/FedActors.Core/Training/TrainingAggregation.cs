@@ -73,11 +73,14 @@ internal sealed class TrainingAggregation : IAggregation
         // A quantised step is computed from both models, so the next one cannot overwrite the present one.
         UpdateCompression download = plan.Download ?? _options.Download;
         ModelVector? recalled = LoadRecalled(plan);
-        _isModelOverwritten = _ports.ClosesInPlace && download.IsPlain && recalled is null;
+        bool takesStep = recalled is null && !plan.AsksForSums;
+        _isModelOverwritten = _ports.ClosesInPlace && download.IsPlain && takesStep;
         ModelVector next = _isModelOverwritten ? model
             : _spare ?? new ModelVector(model.Shape, LargeVectors.AllocateUninitialized(model.Dimension));
         Span<float> own = _memory.Begin();
-        ServerStep taken = Step(_options, _ports.Strategy, plan, sum, model, next.Values, own);
+        ServerStep taken = plan.AsksForSums
+            ? FitLastLayer(plan, sum, model, next, own)
+            : Step(_options, _ports.Strategy, plan, sum, model, next.Values, own);
         double rounded = taken.Norm;
         if (recalled is not null)
         {
@@ -86,7 +89,7 @@ internal sealed class TrainingAggregation : IAggregation
             rounded = Math.Sqrt(Reductions.ChangeSquared(model.Values, next.Values));
         }
 
-        CodedUpdate? step = download.IsPlain || recalled is not null ? null
+        CodedUpdate? step = download.IsPlain || !takesStep ? null
             : ModelStep.Round(download, model, next, _options.Seed, plan.Round, out rounded, Ranges);
 
         (Evaluation? evaluation, double? measure) = Evaluate(next);
@@ -104,6 +107,7 @@ internal sealed class TrainingAggregation : IAggregation
             Gain = taken.Gain,
             MeanNorm = taken.MeanNorm,
             Convex = taken.Convex,
+            Sums = taken.Sums,
             Dimension = Dimension,
             HasStatistics = model.Shape.Statistics.Count > 0,
         };
@@ -177,6 +181,14 @@ internal sealed class TrainingAggregation : IAggregation
         return new ServerStep(Math.Sqrt(Reductions.ChangeSquared(before, next)), Convex: fit);
     }
 
+    private ServerStep FitLastLayer(RoundPlan plan, IClosedSum sum, ModelVector model, ModelVector next, Span<float> own)
+    {
+        model.Values.CopyTo(next.Values);
+        var step = new LastLayerStep(plan, model.Shape, sums => Load(sums, plan.Round.Value - 1), _ports.Models.Put);
+        SumsOutcome outcome = step.Take(sum, next.Values, own);
+        return new ServerStep(Math.Sqrt(Reductions.ChangeSquared(model.Values, next.Values)), Sums: outcome);
+    }
+
     /// <summary>Returns the round's starting model, reloading it if an uncommitted attempt has overwritten it.</summary>
     private ModelVector PresentModel(RoundPlan plan)
     {
@@ -227,5 +239,5 @@ internal sealed class TrainingAggregation : IAggregation
 
     /// <summary>A step's norm and, if automatic training has chosen the optimiser, what it learns from the step.</summary>
     internal readonly record struct ServerStep(
-        double Norm, double? Gain = null, double? MeanNorm = null, ConvexFit? Convex = null);
+        double Norm, double? Gain = null, double? MeanNorm = null, ConvexFit? Convex = null, SumsOutcome? Sums = null);
 }

@@ -19,6 +19,7 @@ internal sealed class TrainingController
     private readonly FinalistRecall _recall;
     private readonly StepKinds _steps;
     private readonly StatisticsPlanner _statistics;
+    private readonly LastLayerPlanner _lastLayer;
 
     public TrainingController(
         RunOptions options, Func<ClientId, bool> isMember, Func<ClientId, Capabilities?> capabilitiesOf, StepKinds steps)
@@ -26,6 +27,7 @@ internal sealed class TrainingController
         (_options, _may, _steps) = (options, options.Automatic!, steps);
         _capabilitiesOf = capabilitiesOf;
         _statistics = new StatisticsPlanner(options);
+        _lastLayer = new LastLayerPlanner(options, capabilitiesOf);
         _attendance = new Attendance(options, isMember);
         _protection = new ProtectionPlanner(_may, _attendance, site => capabilitiesOf(new ClientId(site))?.Classes);
         _recall = new FinalistRecall(options, site => capabilitiesOf(new ClientId(site)) is { PermitsOwnSums: true });
@@ -40,11 +42,21 @@ internal sealed class TrainingController
         };
         TrainingControl control = _protection.Plan(before, _attendance.AdmitNewcomers(before, plan), plan);
         control = _steps.For(control).Plan(control, plan.Round.Value, _attendance.AsksAll(control));
-        control = _attendance.AsksAll(control) ? _recall.Plan(control, plan) : control;
         IReadOnlyList<int>?[] classes = ListClasses(plan);
+        if (_attendance.AsksAll(control))
+        {
+            control = _lastLayer.Plan(control, plan, AreClassesUnlike(control, classes));
+            control = control.LastLayer?.Series is null ? _recall.Plan(control, plan) : control;
+        }
+
         control = OwnTasks.Plan(_options, CompareClasses(control, classes), classes);
         LocalTraining local = new AutomaticRound(_options, control, plan.Round.Value).Local;
-        local = StatisticsPlanner.Plan(control, plan.Round.Value, local);
+        local = _lastLayer.Ask(control, StatisticsPlanner.Plan(control, plan.Round.Value, local));
+        if (local.Automatic is { Sums: not null })
+        {
+            return plan with { Control = control, Local = local, Slots = [.. plan.Slots.Select(slot => slot with { Local = null })] };
+        }
+
         PlannedSlot Resize(PlannedSlot slot) => slot.Local is not { } own ? slot : slot with
         {
             Local = local with { BatchSize = own.BatchSize, StepsMax = Math.Min(own.StepsMax, local.StepsOn(slot.ExamplesMax)) },
@@ -64,7 +76,8 @@ internal sealed class TrainingController
     public RoundRecord Decide(RoundRecord record, RoundPlan plan, BestModel? best, ValidationParts parts, CloseResult result)
     {
         int round = plan.Round.Value;
-        TrainingControl control = _attendance.Record(plan.Control! with { Gain = result.Gain ?? 1 }, record);
+        TrainingControl control = plan.AsksForSums ? plan.Control! : plan.Control! with { Gain = result.Gain ?? 1 };
+        control = _attendance.Record(control, record);
         control = _steps.For(control).RecordStep(control, record, plan, result);
         if (round == 1 && !_may.IsLinear)
         {
@@ -75,10 +88,11 @@ internal sealed class TrainingController
         state = control.PhaseIn(round) == AutomaticPhase.Annealing
             ? state with { Best = KeepModelOfAllSites(state, plan, result) }
             : Validate(state, plan, parts, result);
-        control = _steps.SizeTasks(AwaitSlowSites(state.Control, round), record, plan, result, _attendance.AsksAll(control));
+        control = _lastLayer.Record(AwaitSlowSites(state.Control, round), plan, result.Sums);
+        control = _steps.SizeTasks(control, record, plan, result, _attendance.AsksAll(control));
 
         // A narrow ring is sized from earlier sums, which say nothing about another kind of task.
-        bool changesTasks = control.TakesLongTasks != plan.Control.TakesLongTasks;
+        bool changesTasks = control.TakesLongTasks != plan.Control!.TakesLongTasks || plan.AsksForSums;
         return record with
         {
             Control = control, Metrics = state.Metrics, Best = ChooseExport(record, state.Best),
@@ -150,10 +164,13 @@ internal sealed class TrainingController
     private State Elect(State state, RoundPlan plan, ValidationScore[] scores)
     {
         (int round, TrainingControl control) = (plan.Round.Value, state.Control);
+        Sha256Digest? sums = control.LastLayer?.Last is { } fit && fit.Round == round - 1 ? fit.Sums : null;
         var model = new Finalist(round - 1, plan.Model, scores)
         {
-            ForgetsClass = _protection.WillForget(control, plan), Statistics = control.Statistics?.InFavourOfOwn,
+            ForgetsClass = sums is null && _protection.WillForget(control, plan), Statistics = control.Statistics?.InFavourOfOwn,
+            Sums = sums,
         };
+        control = _lastLayer.Judge(control, model);
         ValidationEvidence evidence = control.Evidence ?? ValidationEvidence.None;
 
         // No site of a new shift has seen a finalist, and only its own models have learnt from both shifts.

@@ -39,7 +39,10 @@ internal sealed class TrainingRules(RunOptions options) : RoundRules(options)
         bool hasGrown = setting.Added?[^1].Round == setting.Committed.Value;
         TrainingControl? control =
             hasGrown ? Controller!.CatchUpAfterGrowth(setting.Control!, setting.Committed.Value) : setting.Control;
-        return Encoding.Plan(UpdateWatch.Plan(Controller?.Plan(plan, control, IsShift()) ?? plan, options), _lastEncoding);
+        plan = Controller?.Plan(plan, control, IsShift()) ?? plan;
+
+        // Earlier updates say nothing about the size of class sums, and a fit needs them exact.
+        return plan.AsksForSums ? plan with { Guide = null } : Encoding.Plan(UpdateWatch.Plan(plan, options), _lastEncoding);
     }
 
     public override RoundPlan BeforeClose(RoundPlan plan, IEnumerable<UpdateNote> notes, IEnumerable<ClientId> sites) =>
@@ -47,6 +50,11 @@ internal sealed class TrainingRules(RunOptions options) : RoundRules(options)
 
     public override void Learn(RoundPlan plan, IReadOnlyList<SlotTime> times)
     {
+        if (plan.AsksForSums)
+        {
+            return;
+        }
+
         _sizer.Learn(plan, times);
         Steps.Learn(plan, times);
     }

@@ -53,14 +53,22 @@ internal sealed class LoopEvaluation(Network network, IExamples examples, string
     public override void Backward(Tensor loss) =>
         throw new ShareableException("Evaluate calls task.Backward. Report the loss with task.Report(\"loss\", loss)");
 
+    /// <summary>Lets the loop evaluate the examples.</summary>
+    public void Pass(TorchTrainer trainer)
+    {
+        using IDisposable untracked = no_grad();
+        using var scope = NewDisposeScope();
+        Module.eval();
+        trainer.EvaluateModule(Module, this);
+    }
+
     /// <summary>Returns the loop's metrics, and the built-in scores that it has not replaced.</summary>
     /// <param name="scored">The network for the built-in scores; null if only the user's code can run it.</param>
     public (TrainerMessage.Evaluated Result, float[] Answers) Run(TorchTrainer trainer, Network? scored, bool wantsAnswers)
     {
         using IDisposable untracked = no_grad();
         using var scope = NewDisposeScope();
-        Module.eval();
-        trainer.EvaluateModule(Module, this);
+        Pass(trainer);
         double? own = FindMean("loss");
         (TrainerMessage.Evaluated? builtIn, float[] answers) =
             scored is null || (own is not null && WantsOnlyLoss) ? (null, []) : Score(scored, own, wantsAnswers);

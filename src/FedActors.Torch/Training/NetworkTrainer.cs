@@ -185,6 +185,11 @@ internal sealed partial class NetworkTrainer(NetworkSource source, string device
                 return (new() { Examples = examples.Count, Classes = outputs }, SiteOf(asked.Centre).ReadClasses());
             }
 
+            if (asked.WantsInputsOf is { } layer)
+            {
+                return (new() { Examples = examples.Count }, LayerInputs.Collect(Network.Module, layer, () => Pass(asked, examples)));
+            }
+
             if (!asked.WantsStatistics)
             {
                 return Score(asked, examples);
@@ -213,6 +218,19 @@ internal sealed partial class NetworkTrainer(NetworkSource source, string device
         }
 
         return Measurement.Of(limited, examples, asked.WantsAnswers);
+    }
+
+    /// <summary>Passes each example through the network exactly once.</summary>
+    private void Pass(TrainerMessage.Evaluate asked, IExamples examples)
+    {
+        Network limited = Network.Following(asked.BatchSize);
+        if (Network.Loop is { Evaluates: true } loop)
+        {
+            new LoopEvaluation(limited, examples, NameSite(asked.Centre, asked.Site)).Pass(loop);
+            return;
+        }
+
+        Measurement.Of(limited, examples, wantsAnswers: false);
     }
 
     private Exception Describe(Exception error, string circumstances = "") => (Exception?)UserFault.Explain(error, Network)
@@ -343,6 +361,7 @@ internal sealed partial class NetworkTrainer(NetworkSource source, string device
         TestsPerSite = _sites.Count > 1,
         SelectsRows = true,
         MeasuresStatistics = true,
+        MeasuresInputs = true,
     };
 
     private int RowsMinOf(TrainerMessage.Train task, int rows, float[] model)

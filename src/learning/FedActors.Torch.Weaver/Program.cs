@@ -10,6 +10,7 @@ if (args is not [var from, var to])
 using ModuleDefinition module = ModuleDefinition.ReadModule(from);
 GroupNormDefaults.Initialise(module);
 LoaderCall.Insert(module);
+LinearObserver.Insert(module);
 DisposedTensors.ThrowTyped(module);
 int changed = HandleOwners.KeepAlive(module);
 Directory.CreateDirectory(Path.GetDirectoryName(Path.GetFullPath(to))!);

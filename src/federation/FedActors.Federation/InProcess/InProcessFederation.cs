@@ -25,14 +25,16 @@ internal static class InProcessFederation
                 ? centre with { Memory = journal.MemoryOf(client) } : centre;
         }
 
+        bool permitsOwnSums = options.Rehearsed.All(site => site.Rules.PermitsOwnSumsInTraining);
         Capabilities Describe(int site) => new(Cores: 1, MemoryBytes: 0, Trainers: [])
         {
-            MasksMetrics = true, AdaptsEncoding = true,
+            MasksMetrics = true, AdaptsEncoding = true, PermitsOwnSums = permitsOwnSums,
             Classes = Capabilities.ListClasses(task.CountClasses(new ClientId(site)), FederationOptions.CellMinDefault),
         };
 
-        // No site is ever absent here, so only a user's network needs the sites' classes.
-        bool listsClasses = options.Run.Automatic is { Family: ModelFamily.Own, WhyNotValidated: null };
+        // No site is ever absent here, so only a network in a trainer process needs the sites' classes.
+        bool listsClasses =
+            options.Run.Automatic is { WhyNotValidated: null } and ({ Family: ModelFamily.Own } or { FitsLastLayer: true });
         Capabilities[] described = listsClasses ? [.. Enumerable.Range(0, task.Centres).Select(Describe)] : [];
         var sites = new InProcessSites(task.Centres, task.ExamplesOf, CentreOf, options.ThreadCount)
         {

@@ -23,6 +23,10 @@ internal sealed class AutomaticTrainer(
     private Divided? _divided;
     private bool? _hasRareClass;
     private Measured? _measured;
+    private SiteClassSums? _sums;
+
+    /// <summary>Null if the trainer cannot measure the inputs of a layer.</summary>
+    public LayerInputMeter? MeasureInputs { get; init; }
 
     /// <summary>The examples on which the site measures its own statistics of batch normalisation.</summary>
     private ExampleSet Sample => field ??= examples.Subset(RunningStatistics.DrawRows(examples.Count));
@@ -36,6 +40,11 @@ internal sealed class AutomaticTrainer(
         if (task.Local is not { Automatic: { } asked, ExamplePrivacy: null })
         {
             return _whole.Train(task, model, update, cancellation);
+        }
+
+        if (asked.Sums is { } sums)
+        {
+            return SumClasses(task, sums, model.ToArray(), update);
         }
 
         if (asked.MayReweight && (_hasRareClass ??= HasRareClass()))
@@ -115,6 +124,18 @@ internal sealed class AutomaticTrainer(
         return isBetter ? new OwnStatistics(adapted, IsChosenAlone: true) : null;
     }
 
+    private TrainingOutcome.Trained SumClasses(TrainingTask task, ClassSumsTask asked, float[] model, Span<float> update)
+    {
+        Divided divided = DividedFor(task);
+        _sums ??= new SiteClassSums(examples, divided.Rows, groups, task.ValidationMin ?? FederationOptions.CellMinDefault);
+        double? loss = _protection.Apply(task, model, divided.LossOf).Loss;
+        return new TrainingOutcome.Trained(Examples, Steps: 0, TrainLoss: null, GlobalModel: null)
+        {
+            HasSums = MeasureInputs is not null && _sums.Write(asked, shape, model, MeasureInputs, update),
+            Metrics = Report(AutomaticTask.LossName, loss).OrNull(),
+        };
+    }
+
     /// <summary>A round tests and validates the same model, so the last statistics are kept.</summary>
     private float[]? MeasureStatistics(float[] model)
     {
@@ -156,8 +177,9 @@ internal sealed class AutomaticTrainer(
             int least = task.ValidationMin ?? FederationOptions.CellMinDefault;
             var split = ValidationSplit.Of(examples, groups, isInTimeOrder, least);
             Part[] parts = PartsOf(split.HeldOut, task.Local, least);
-            _divided = parts.Length > 0 ? new(trainerOn(examples.Subset(split.Train)), parts, split.Notice)
-                : new(_whole, [], split.Notice ?? "no validation rows are held out, because class weights single out a few rows");
+            _divided = parts.Length > 0 ? new(trainerOn(examples.Subset(split.Train)), split.Train, parts, split.Notice)
+                : new(_whole, [.. Enumerable.Range(0, examples.Count)], [],
+                    split.Notice ?? "no validation rows are held out, because class weights single out a few rows");
         }
 
         return _divided;
@@ -180,7 +202,7 @@ internal sealed class AutomaticTrainer(
 
     private sealed record Part(double Weight, IEvaluator Rows);
 
-    private sealed record Divided(ITrainer Trainer, Part[] Validation, string? Notice)
+    private sealed record Divided(ITrainer Trainer, int[] Rows, Part[] Validation, string? Notice)
     {
         public bool Validates => Validation.Length > 0;
 

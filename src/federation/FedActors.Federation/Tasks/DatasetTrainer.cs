@@ -53,7 +53,10 @@ internal sealed class DatasetTrainer : ITrainer, ISiteStatistics
 
     private AutomaticTrainer Divide(ExampleSet index) => _automatic ??= new(
         _processes.Shape, index, groups: null, isInTimeOrder: false, CreateTrainer, CreateEvaluator,
-        (part, model) => CreateEvaluator(part).MeasureStatistics(model));
+        (part, model) => CreateEvaluator(part).MeasureStatistics(model))
+    {
+        MeasureInputs = (part, model, layer) => CreateEvaluator(part).MeasureInputs(model, layer),
+    };
 
     private static int[] ListRows(ExampleSet part) => Array.ConvertAll(part.Features.ToArray(), row => (int)row);
 

@@ -6,12 +6,10 @@ namespace FedActors.Federation.Tasks;
 internal sealed class OutputLayer(TensorShape weights, TensorShape biases)
 {
     /// <summary>Returns null if no dense layer has an output for each class.</summary>
-    public static OutputLayer? Find(ModelShape shape, int classes) => (
-        from weights in shape.Tensors
-        where weights.Dimensions is [var outputs, _] && outputs == classes
-        from biases in shape.Tensors
-        where biases.Dimensions is [_] && biases.Name == weights.Name.Replace("weight", "bias", StringComparison.Ordinal)
-        select new OutputLayer(weights, biases)).LastOrDefault();
+    public static OutputLayer? Find(ModelShape shape, int classes) =>
+        LinearLayer.ListIn(shape).LastOrDefault(layer => layer.Outputs == classes) is { } last
+            ? new OutputLayer(last.Weights, last.Biases)
+            : null;
 
     public float[] ScaleLogits(float[] model, float factor)
     {

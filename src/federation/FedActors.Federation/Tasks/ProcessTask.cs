@@ -336,7 +336,10 @@ internal sealed class ProcessSites(TrainerProcesses processes, SiteExamples? exa
             processes.Shape, examples.Train[site], examples.Groups?[site], IsInTimeOrder,
             set => new ProcessTrainer(processes, site, set, secrets),
             set => new ProcessEvaluator(processes, site, set) { WantsOnlyLoss = true },
-            (set, model) => new ProcessEvaluator(processes, site, set).MeasureStatistics(model)));
+            (set, model) => new ProcessEvaluator(processes, site, set).MeasureStatistics(model))
+        {
+            MeasureInputs = (set, model, layer) => new ProcessEvaluator(processes, site, set).MeasureInputs(model, layer),
+        });
 
     public TestOwner FindTestOwner()
     {

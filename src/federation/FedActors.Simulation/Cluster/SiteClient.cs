@@ -211,6 +211,12 @@ internal sealed class SiteClient : IClientPort, ITrainingService
     {
         double work = Run.Leader?.Machine.Round?.Plan.MeasureWork(Client) ?? 1;
         long examples = (long)Math.Ceiling(work * Run.Task.ExpectedExamplesOf(Client));
+        if (local.Automatic is { Sums: not null })
+        {
+            // A forward pass is about a third of a training step.
+            examples = (Math.Min(examples, ClassSumsTask.RowsMax) + 2) / 3;
+        }
+
         var now = TimeSpan.FromMicroseconds(_cluster.Loop.Microseconds);
         return Process.Device.DurationOf(local, examples, _cluster.Options.Devices, _random, now)
             * _cluster.Cues.SlowdownOf(Client);

@@ -41,6 +41,29 @@ internal sealed class ProcessEvaluator(TrainerProcesses processes, int centre, E
         }
     }
 
+    /// <summary>Returns the inputs of a layer for these examples; null if the trainer cannot measure them.</summary>
+    /// <param name="layer">The name of the layer's weights.</param>
+    public float[]? MeasureInputs(float[] model, string layer)
+    {
+        if (!processes.Ready.MeasuresInputs)
+        {
+            return null;
+        }
+
+        try
+        {
+            return Send(centre, model, question => question with
+            {
+                Site = processes.NameOf(centre), WantsAnswers = true, WantsInputsOf = layer,
+            }).Answers;
+        }
+        catch (TrainerException error)
+        {
+            processes.WarnOfValidation(processes.Tell("The site adds no sums for the last layer", error));
+            return null;
+        }
+    }
+
     /// <summary>Evaluates the received model on the training examples, for a task that must report that model's loss.</summary>
     /// <exception cref="TrainerException">The trainer reports no loss.</exception>
     internal static Evaluation Measure(TrainerLease lease, int centre, bool isTraining, ExampleSet? examples, ReadOnlySpan<float> model)

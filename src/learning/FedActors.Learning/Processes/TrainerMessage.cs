@@ -121,6 +121,9 @@ public static class TrainerMessage
         /// <summary>Whether the trainer supports <see cref="Evaluate.WantsStatistics"/>.</summary>
         public bool MeasuresStatistics { get; init; }
 
+        /// <summary>Whether the trainer supports <see cref="Evaluate.WantsInputsOf"/>.</summary>
+        public bool MeasuresInputs { get; init; }
+
         /// <summary>Whether the trainer has its own test examples.</summary>
         public bool HasTests { get; init; }
 
@@ -479,6 +482,13 @@ public static class TrainerMessage
         /// </summary>
         [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
         public bool WantsStatistics { get; init; }
+
+        /// <summary>
+        /// If set, the answer's numbers are each example's inputs of the linear layer whose weights have this name. There are
+        /// none unless that is the network's last linear layer, and shares its weights with no other.
+        /// </summary>
+        [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+        public string? WantsInputsOf { get; init; }
     }
 
     /// <summary>

@@ -35,6 +35,10 @@ internal static class NodeClient
         return security.CreateClient(number, task?.Trainer.Examples ?? 1, options.Federation.Clients, capabilities);
     }
 
+    /// <inheritdoc cref="Capabilities.PermitsOwnSums"/>
+    public static bool PermitsOwnSums(SiteRun? part) =>
+        part is { IsManual: false, Rules.PermitsOwnSumsInTraining: true, Description.Method.Automatic.Validates: true };
+
     /// <summary>
     /// Opens the storage for a trained but uncommitted update. An update that was trained with different settings or data is
     /// never reused.
@@ -67,12 +71,6 @@ internal static class NodeClient
     /// <summary>An automatic run needs the site's classes to protect them if the site drops out.</summary>
     private static int[]? ListClasses(NodeTask task, SiteRun? part) => part is { Description.Method.Automatic.Validates: true }
         ? Capabilities.ListClasses(task.ExamplesPerClass ?? task.Dataset?.CountClasses(), part.Rules.RowsMin) : null;
-
-    private static bool PermitsOwnSums(SiteRun? part) => part is
-    {
-        IsManual: false, Rules.PermitsOwnSumsInTraining: true,
-        Description: { Method.Automatic.Validates: true, Protection.IsMasked: true },
-    };
 
     private static Capabilities CapabilitiesOf(NodeOptions options, NodeTask task)
     {

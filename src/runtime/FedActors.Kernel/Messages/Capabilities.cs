@@ -44,7 +44,7 @@ public sealed record Capabilities(
     [DefaultValue(false)]
     public bool PermitsChangedSites { get; init; }
 
-    /// <summary>Whether the site consents that an automatic run under masks scores one model with and without it.</summary>
+    /// <summary>Whether the site consents that an automatic run learns its class sums, and its loss under masks.</summary>
     [DefaultValue(false)]
     public bool PermitsOwnSums { get; init; }
 

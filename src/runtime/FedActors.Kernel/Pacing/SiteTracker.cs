@@ -256,7 +256,7 @@ internal sealed class SiteTracker
                     Share = plan.MeasureWork(slot.Client),
 
                     // After a failed attempt or a failover, the work may have been done before the task was sent.
-                    IsTimed = plan.Attempt == 1 && (_hasSeenAttempt || plan.Round.Value == 1),
+                    IsTimed = plan is { Attempt: 1, AsksForSums: false } && (_hasSeenAttempt || plan.Round.Value == 1),
                 };
             }
         }

@@ -70,6 +70,10 @@ public sealed record AutomaticTask(bool Validates, bool MayLowerRate)
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool FreezesStatistics { get; init; }
 
+    /// <summary>If set, the site sends sums from a forward pass instead of training.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public ClassSumsTask? Sums { get; init; }
+
     /// <summary>Large sites hold out a smaller share, so that validating costs no more than a round's training.</summary>
     internal static int FoldsFor(long rows) => Math.Max(Folds, (int)(Math.Sqrt(rows) / 15));
 }

@@ -79,6 +79,10 @@ internal sealed record TrainingControl(long Rows, long SiteRows, IReadOnlyList<i
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public StatisticsCheck? Statistics { get; init; }
 
+    /// <summary>Null unless the run may fit the last layer to the sites' sums.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public LayerFitting? LastLayer { get; init; }
+
     /// <summary>The validation losses that are being collected; null if there are none.</summary>
     public ValidationSum? Pending { get; init; }
 
@@ -94,6 +98,10 @@ internal sealed record TrainingControl(long Rows, long SiteRows, IReadOnlyList<i
 
     /// <summary>The last round in which a site joined, first reported its loss or caught up; null if none has.</summary>
     public int? JoinedAt { get; init; }
+
+    /// <summary>The last round that asked a site for the first time; null if the first round asked all.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public int? ArrivedAt { get; init; }
 
     /// <summary>How often the rates were lowered since the loss last fell noticeably.</summary>
     public int Plateaus { get; init; }

@@ -156,9 +156,20 @@ public sealed record RoundRecord
 
     private Cached<RecordLink> _link;
 
-    /// <summary>Returns the models that the run may still export: the best one first, and then the other finalists.</summary>
-    internal Sha256Digest[] ListFinalists() => Best is null ? []
-        : [.. (Control?.Evidence?.Finalists ?? []).Select(finalist => finalist.Model).Prepend(Best.Model).Distinct()];
+    /// <summary>
+    /// Returns the models that the run may still export: the best one first, and then the other finalists. The sums of their
+    /// last layers follow, because those are stored like models.
+    /// </summary>
+    internal Sha256Digest[] ListFinalists()
+    {
+        IReadOnlyList<Finalist> finalists = Best is null ? [] : Control?.Evidence?.Finalists ?? [];
+        Sha256Digest?[] kept =
+        [
+            Best?.Model, .. finalists.Select(finalist => finalist.Model), .. finalists.Select(finalist => finalist.Sums),
+            Control?.LastLayer?.Series?.Sums, Control?.LastLayer?.Last?.Sums,
+        ];
+        return [.. kept.OfType<Sha256Digest>().Distinct()];
+    }
 
     /// <summary>Returns the canonical JSON for the journal, and caches the record's hash.</summary>
     public byte[] ToJson()

@@ -34,6 +34,9 @@ public sealed record CloseResult(
     /// <summary>The state after this round's quasi-Newton step; null if it took none.</summary>
     internal ConvexFit? Convex { get; init; }
 
+    /// <summary>Null unless the round has asked for class sums.</summary>
+    internal SumsOutcome? Sums { get; init; }
+
     /// <summary>The spreads of a masked sum that has a <see cref="RingLayout"/>.</summary>
     internal IReadOnlyList<SumSpread>? Spreads { get; init; }
 

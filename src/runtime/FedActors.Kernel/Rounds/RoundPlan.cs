@@ -63,6 +63,9 @@ public sealed record RoundPlan
     /// <summary>The decisions of automatic training for this round; null with manual settings.</summary>
     internal TrainingControl? Control { get; init; }
 
+    /// <summary>Whether the sites send class sums. Those cannot be shortened, and do not mix with late updates.</summary>
+    internal bool AsksForSums => Local.Automatic is { Sums: not null };
+
     /// <summary>The record whose sum predicts this round's; null if the masks must be wide.</summary>
     internal RoundRecord? Guide { get; init; }
 

@@ -11,12 +11,16 @@ internal sealed class LateUpdates(RoundOptions options)
     private readonly PastRounds _past = new(options.LatenessMax > 0 ? options.LatenessMax + FailedAttemptsKept : 2);
     private readonly List<LateUpdate> _waiting = [];
 
+    // The last round that asked for class sums. Neither its answers nor earlier updates belong in a later sum.
+    private int _summedIn;
+
     /// <summary>
     /// Records an attempt that has ended. Returns the attempt whose updates can no longer be counted as a result, or null if
     /// there is none.
     /// </summary>
     public PastAttempt? Remember(RoundMachine ended)
     {
+        _summedIn = ended.Plan.AsksForSums ? ended.Plan.Round.Value : _summedIn;
         var attempt = new PastAttempt(ended.Plan.Round, ended.Plan.Attempt, ended.Plan.Slots);
         PastAttempt? forgotten = _past.Add(attempt, ended.Phase == RoundPhase.Committed ? ended.Record : null);
         return options.LatenessMax == 0 ? attempt : forgotten;
@@ -26,14 +30,18 @@ internal sealed class LateUpdates(RoundOptions options)
     /// Records a round that another aggregator committed, so that late updates for that round can still be counted, but never
     /// twice.
     /// </summary>
-    public void Recall(RoundRecord record) => _past.Recall(record);
+    public void Recall(RoundRecord record)
+    {
+        _summedIn = Math.Max(_summedIn, record.Control?.LastLayer?.SummedIn ?? 0);
+        _past.Recall(record);
+    }
 
     /// <summary>
     /// Whether the client may continue a task from an earlier round, because the task's update would still count and has not
     /// been offered yet.
     /// </summary>
     public bool Expects(TaskKey key, ClientId client, Incarnation incarnation, RoundMachine? open, RoundNumber committed) =>
-        MayCount(key.Round, committed) && !_waiting.Exists(late => late.Key == key && late.Client == client)
+        MayCount(key.Round, open, committed) && !_waiting.Exists(late => late.Key == key && late.Client == client)
             && _past.Find(key, client, incarnation).WasAsked && TakenOf(open, key.Round, client) is null;
 
     /// <summary>
@@ -62,7 +70,7 @@ internal sealed class LateUpdates(RoundOptions options)
             return UpdateAnswer.RefusedInvalid;
         }
 
-        return MayCount(late.Key.Round, committed) && !IsAskedAgain(late, open) ? null : UpdateAnswer.RefusedLate;
+        return MayCount(late.Key.Round, open, committed) && !IsAskedAgain(late, open) ? null : UpdateAnswer.RefusedLate;
     }
 
     /// <summary>
@@ -109,8 +117,9 @@ internal sealed class LateUpdates(RoundOptions options)
         return waiting;
     }
 
-    private bool MayCount(RoundNumber round, RoundNumber committed) =>
-        options.LatenessMax > 0 && committed.Value + 1 - round.Value <= options.LatenessMax;
+    private bool MayCount(RoundNumber round, RoundMachine? open, RoundNumber committed) =>
+        options.LatenessMax > 0 && committed.Value + 1 - round.Value <= options.LatenessMax
+        && round.Value > _summedIn && open is not { Plan.AsksForSums: true };
 
     /// <summary>
     /// Returns the client's update for the given round if it has already been counted, either in a committed round or in the

@@ -69,7 +69,7 @@ internal sealed class RoundPacer(RunMachine run)
             double end = Math.Min(speed is { } measured ? TrainingEnd(measured, allowed) : allowed, TrainingMax.TotalSeconds);
             var budget =
                 new SlotBudget(plan.StartedAt + TimeSpan.FromSeconds(end), 0) { StepsExpected = expected > 1 ? expected : null };
-            return slot with { Budget = CanShorten(slot) ? budget : null };
+            return slot with { Budget = CanShorten(slot) && !plan.AsksForSums ? budget : null };
         }
     }
 
@@ -141,7 +141,7 @@ internal sealed class RoundPacer(RunMachine run)
             bool isNew = run.Sites.Find(client) is not { Counted: > 0 };
             return lacksQuorum || Options.Freedom == PacingFreedom.Wait || (elapsed < pace * Grace && !_behind.Contains(slot))
                 || (elapsed < PatienceFor(client)
-                    && (!Carries || (IsResponsive(now, client) && (lacksData || isNew || !RunsAhead))));
+                    && (!Carries || plan.AsksForSums || (IsResponsive(now, client) && (lacksData || isNew || !RunsAhead))));
         }
     }
 

@@ -1,7 +1,7 @@
 using System.Numerics.Tensors;
 using System.Runtime.Intrinsics;
 
-namespace FedActors.Analyses.Numerics;
+namespace FedActors.Core.Vectors;
 
 /// <summary>
 /// The Cholesky factor of a positive semi-definite matrix, such as an information matrix. A column that is collinear with

@@ -1,0 +1,76 @@
+using System.Numerics.Tensors;
+
+namespace FedActors.Core.Training;
+
+/// <summary>Closes a round that has asked for class sums. Only the last layer changes.</summary>
+/// <param name="load">Returns stored sums.</param>
+/// <param name="store">Stores sums like a model, and returns their digest.</param>
+internal sealed class LastLayerStep(
+    RoundPlan plan, ModelShape shape, Func<Sha256Digest, ModelVector> load, Func<ModelVector, Sha256Digest> store)
+{
+    // Between these sizes, scaled features are neither clamped nor lost in the rounding of a masked sum.
+    private const double MagnitudeMin = 1.0 / 16, MagnitudeMax = SumsLayout.FeatureMax / 8, ScaleMax = 1L << 30;
+
+    // The same change of all biases leaves the probabilities as they are.
+    private const float BiasShift = 1f / 64;
+
+    private readonly ClassSumsTask _task = plan.Local.Automatic!.Sums!;
+
+    private SumsLayout Layout => field ??= SumsLayout.Find(shape, _task)!;
+
+    /// <param name="next">On entry, the round's model.</param>
+    /// <param name="own">The server's vectors.</param>
+    public SumsOutcome Take(IClosedSum sum, Span<float> next, Span<float> own)
+    {
+        // A site unmasks only two sums for one model, so even a round without a fit must lead to another one.
+        Span<float> biases = next.Slice(Layout.Layer.Biases.Offset, Layout.Layer.Outputs);
+        TensorPrimitives.Add(biases, BiasShift, biases);
+
+        ClassMoments moments = Layout.Read(sum);
+        if (!Enumerable.Range(0, moments.Classes).Any(moments.Has))
+        {
+            return new SumsOutcome.Empty();
+        }
+
+        double scale = ChooseScale(moments.Magnitude);
+        if (moments.Magnitude is not (>= MagnitudeMin and <= MagnitudeMax))
+        {
+            return new SumsOutcome.Misscaled(scale);
+        }
+
+        moments.Rescale(1 / _task.Scale);
+        SumSeries series = plan.Control!.LastLayer!.Series!;
+        moments = series.Sums is { } earlier ? moments.Combine(Layout.Read(load(earlier).Values)) : moments;
+        if (!series.Classes.All(moments.Has))
+        {
+            return new SumsOutcome.Incomplete(Store(moments));
+        }
+
+        Discriminant.Fit(moments, Layout, plan.Local.ClassWeights, next);
+        ForgetCourse(own);
+        return new SumsOutcome.Fitted(Store(moments), scale);
+    }
+
+    /// <summary>Returns the power of two that brings the features closest to a size of 1.</summary>
+    private double ChooseScale(double magnitude)
+    {
+        double wanted = magnitude > 0 ? _task.Scale / magnitude : _task.Scale / MagnitudeMin;
+        return Math.ScaleB(1, Math.ILogB(Math.Clamp(wanted, 1 / ScaleMax, ScaleMax)));
+    }
+
+    private Sha256Digest Store(ClassMoments moments)
+    {
+        var stored = new ModelVector(shape);
+        Layout.Write(moments, divisor: 1, stored.Values);
+        return store(stored);
+    }
+
+    /// <summary>The server's momentum belongs to the layer that is replaced.</summary>
+    private void ForgetCourse(Span<float> own)
+    {
+        foreach (TensorShape tensor in (TensorShape[])[Layout.Layer.Weights, Layout.Layer.Biases])
+        {
+            own.Slice(tensor.Offset, tensor.Length).Clear();
+        }
+    }
+}
