@@ -29,6 +29,8 @@ internal sealed class DeepNetworksBench(BenchReport report, DeepSelection select
         new("transformer", _ => AsideNetworks.Transformer),
     ];
 
+    private static readonly string[] ClassifierNames = ["resnet", "signals", "frozen", "mobilenet"];
+
     private static readonly string[] LostData = ["sites-departed", "model-predates-join"];
 
     private readonly Func<int, FashionImages>? _images =
@@ -41,12 +43,23 @@ internal sealed class DeepNetworksBench(BenchReport report, DeepSelection select
 
     public static void RunSetAside(BenchReport report) => Run(report, "two networks", SetAside);
 
-    private static void Run(BenchReport report, string name, Entry[] networks)
+    public static void RunUnequal(BenchReport report)
+    {
+        Entry[] classifiers = [.. Networks.Concat(SetAside).Where(entry => ClassifierNames.Contains(entry.Name))];
+        DeepSelection selection = Prepare(report, classifiers);
+        var bench = new UnequalNodesBench(report, selection);
+        new DeepNetworksBench(report, selection).MeasureEach(classifiers, bench.Measure);
+        bench.Conclude();
+    }
+
+    private static void Run(BenchReport report, string name, Entry[] networks) =>
+        new DeepNetworksBench(report, Prepare(report, networks)).MeasureSet(name, networks);
+
+    private static DeepSelection Prepare(BenchReport report, Entry[] networks)
     {
         TorchLibrary.LoadIfInstalled(LibtorchFolders.LibrariesIn(TorchProgram.FindLibraries()!));
         set_num_threads(1);
-        var selection = new DeepSelection([.. networks.Select(entry => entry.Name)], report.IsQuick);
-        new DeepNetworksBench(report, selection).MeasureSet(name, networks);
+        return new DeepSelection([.. networks.Select(entry => entry.Name)], report.IsQuick);
     }
 
     private static string NameUnit(DeepTask task) => task.Measure switch
@@ -58,7 +71,7 @@ internal sealed class DeepNetworksBench(BenchReport report, DeepSelection select
 
     private static string List(IEnumerable<double> scores) => string.Join(", ", scores.Select(score => $"{score:G3}"));
 
-    private void MeasureSet(string name, Entry[] networks)
+    private void MeasureEach(Entry[] networks, Action<Func<int, DeepTask>> measure)
     {
         foreach (Entry entry in networks.Where(entry => selection.Has(entry.Name)))
         {
@@ -68,9 +81,13 @@ internal sealed class DeepNetworksBench(BenchReport report, DeepSelection select
                 continue;
             }
 
-            MeasureNetwork(seed => entry.Create(_images?.Invoke(seed)));
+            measure(seed => entry.Create(_images?.Invoke(seed)));
         }
+    }
 
+    private void MeasureSet(string name, Entry[] networks)
+    {
+        MeasureEach(networks, MeasureNetwork);
         if (_faultDraws.Count > 0)
         {
             int excused = _faultDraws.Count(draw => draw is { IsCostly: true, IsNamed: true });
@@ -124,8 +141,8 @@ internal sealed class DeepNetworksBench(BenchReport report, DeepSelection select
             return;
         }
 
-        double pooled = trials.Average(trial => trial.TrainPooled());
-        double? plain = PlainFedAvg.Train(trials)?.Average();
+        double pooled = trials.Average(trial => trial.TrainPooled(trial.Calm));
+        double? plain = PlainFedAvg.Train([.. trials.Select(trial => (trial, trial.Calm))])?.Average();
         report.Peer($"{what}: pooled", pooled, NameUnit(task));
         report.Peer($"{what}: plain FedAvg in PyTorch", plain, NameUnit(task), plain is null ? "PyTorch is missing" : null);
         if (situation is Situation.Alike or Situation.Instruments)

@@ -10,6 +10,11 @@ internal sealed class DeepSelection
 
     private static readonly string[] Situations = [.. Enum.GetValues<Situation>().Select(Name), Faults];
 
+    private static readonly string[] SingleFaults =
+        [UnequalNodesBench.Slow, UnequalNodesBench.Dropouts, UnequalNodesBench.Departure, UnequalNodesBench.Memory];
+
+    private static readonly string[] Consents = [UnequalNodesBench.Consent, UnequalNodesBench.NoConsent];
+
     private readonly string[] _words = (Environment.GetEnvironmentVariable(Variable) ?? "")
         .Split(',', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries);
 
@@ -17,7 +22,7 @@ internal sealed class DeepSelection
 
     public DeepSelection(string[] networks, bool isQuick)
     {
-        string[] known = [.. networks, .. Situations, Defaults, NoPeers];
+        string[] known = [.. networks, .. Situations, .. SingleFaults, .. Consents, Defaults, NoPeers];
         string[] others = [.. _words.Except(known)];
         if (others.FirstOrDefault(word => !word.All(char.IsAsciiDigit)) is { } unknown)
         {
@@ -36,13 +41,17 @@ internal sealed class DeepSelection
 
     public bool HasPeers => !_words.Contains(NoPeers);
 
-    public bool HasFaults => Selects(Faults, Situations);
+    public bool HasFaults => HasFault(Faults);
 
     public static string Name(Situation situation) => situation.ToString().ToLowerInvariant();
 
     public bool Has(string network) => Selects(network, _networks);
 
     public bool Has(Situation situation) => Selects(Name(situation), Situations);
+
+    public bool HasFault(string fault) => Selects(fault, [.. Situations, .. SingleFaults]);
+
+    public bool HasConsent(string word) => Selects(word, Consents);
 
     private bool Selects(string word, string[] kind) => _words.Contains(word) || !_words.Intersect(kind).Any();
 }

@@ -39,25 +39,27 @@ internal sealed class DeepTrial
 
     public double Rate => _job.LearningRate ?? DefaultRate;
 
-    public int Batch => (int)Math.Round(Calm.Rounds[0].Metrics["train_batch"]);
+    public static int FindBatch(RunResult result) => (int)Math.Round(result.Rounds[0].Metrics["train_batch"]);
 
     /// <summary>Whether a finding is about normalisation or clipping.</summary>
     public static bool ConcernsScale(RunFinding finding) => FindingsOnScale.Any(finding.Kind.Contains);
 
+    public RunResult RunWithFaults() => Task.Simulate(_job, Sites, DrawFaults(Rounds));
+
     /// <summary>One site is always slow, one joins in the first half of the rounds, and one leaves in the second half.</summary>
-    public RunResult RunWithFaults()
+    public Func<Site, int, Site> DrawFaults(int rounds)
     {
         var random = new Random(Seed);
         int[] roles = [.. Enumerable.Range(0, DeepData.Sites)];
         random.Shuffle(roles);
-        (int joins, int leaves) = (random.Next(4, 11), random.Next(11, 16));
-        return Task.Simulate(_job, Sites, (site, number) => roles[number] switch
+        (int joins, int leaves) = (random.Next(4, 11) * rounds / Rounds, random.Next(11, 16) * rounds / Rounds);
+        return (site, number) => roles[number] switch
         {
             0 => site.SlowerBy(Slowdown),
             1 => site.Joins(joins),
             2 => site.DropsOut(leaves),
             _ => site,
-        });
+        };
     }
 
     /// <summary>Scores the model that the result recommends to each site.</summary>
@@ -65,7 +67,7 @@ internal sealed class DeepTrial
         Task.Score(Fresh, site => Task.Predict(result.GetSiteModel(DeepTask.NameSite(site)).Recommended, Fresh[site]));
 
     /// <summary>Trains one epoch for each round without FedActors, and keeps the best one on as many validation rows.</summary>
-    public double TrainPooled()
+    public double TrainPooled(RunResult calm)
     {
         using IDisposable scope = NewDisposeScope();
         manual_seed(Seed);
@@ -76,11 +78,11 @@ internal sealed class DeepTrial
         using optim.Optimizer adam = network.CreateOptimizer(Rate);
         Tensor ComputeLoss(Tensor rows) => network.ComputeLoss(network.call(inputs[rows]), targets[rows]);
         (double Loss, double Score) best = (double.MaxValue, double.NaN);
-        foreach (Round _ in Calm.Rounds)
+        foreach (Round _ in calm.Rounds)
         {
             using IDisposable epoch = NewDisposeScope();
             network.train();
-            foreach (Tensor rows in parts[1][randperm(parts[1].shape[0])].split(Batch))
+            foreach (Tensor rows in parts[1][randperm(parts[1].shape[0])].split(FindBatch(calm)))
             {
                 using IDisposable step = NewDisposeScope();
                 adam.zero_grad();
