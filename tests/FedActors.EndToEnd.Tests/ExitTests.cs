@@ -33,8 +33,8 @@ public sealed partial class ExitTests
         [typeof(AggregatorMessage.TaskDeclined)] = "IsSpent Key OpenedSums Reason",
         [typeof(AggregatorMessage.Secured)] = "Key Reply",
         [typeof(AggregatorMessage.UpdateReady)] = "Key Note",
-        [typeof(Capabilities)] = "AdaptsEncoding Classes Code Cores DownloadBytesPerSecond ExamplesPerClass MasksMetrics MemoryBytes "
-            + "OtherVersions PermitsChangedSites PermitsOwnSums RefusesChangedSites "
+        [typeof(Capabilities)] = "AdaptsEncoding Classes Code Cores DownloadBytesPerSecond ExamplesPerClass HasApprovedEpochs "
+            + "MasksMetrics MemoryBytes OtherVersions PermitsChangedSites PermitsOwnSums RefusesChangedSites "
             + "Trainers UploadBytesPerSecond UploadsMin",
         [typeof(UpdateNote)] =
             "Body Check Examples GlobalAccuracy GlobalLoss HasMetricProblem InputTag Metrics Region "

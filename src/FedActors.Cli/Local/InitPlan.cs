@@ -193,7 +193,7 @@ internal sealed class InitPlan
         && NodeOf(site).Rules.Policy is not { EncryptionRequired: true };
 
     /// <summary>The person who holds a site's table consents for it, unless their settings ask for more protection.</summary>
-    public bool WritesConsent(InitSite site) => site is { File: not null, HasImages: false }
+    public bool WritesConsent(InitSite site) => site.File is not null
         && NodeOf(site).Rules is { RequiresPrivacy: false, Policy: not { EncryptionRequired: true } } rules
         && SiteConsent.Read(rules).SitesMin == 1;
 

@@ -83,6 +83,11 @@ internal sealed class PlainDisplay
             WriteRow(row);
         }
 
+        if (row.Return is { } returned)
+        {
+            Write($"round {row.Round}: {returned.Describe()}");
+        }
+
         if (row.Problem is { } problem && _log.ShownProblems.Count < FailureLinesMax && _log.ShownProblems.Add(problem))
         {
             Write($"warning in round {row.Round}: {problem}");
@@ -99,6 +104,7 @@ internal sealed class PlainDisplay
             && row.Round < _job.Rounds && !EndsItself ? $"  ETA {Figures.Seconds(rest)}" : "";
         Write($"round {$"{row.Round}".PadLeft(width)} of {_job.Rounds}  {Figures.Quality(row.Accuracy, row.Loss)}" +
             (row.ValidationLoss is { } validated ? $"  validation loss {Figures.Loss(validated)}" : "") +
+            (row.HasFittedLayer ? "  last layer fitted" : "") +
             (row.Named is null ? "" : $"  {MetricText.Named(row.NamedMetrics, "  ")}") +
             $"  counted {row.Counted}{(row.Carried > 0 ? $"+{row.Carried}" : "")}/{row.Asked}{SiteEvents.Count(row.Stragglers, row.Silent, row.Dropouts)}  members {row.Members}{(row.Epsilon is { } epsilon ? $"  epsilon {Figures.Epsilon(epsilon)}" : "")}" +
             $"{time}  real {Figures.Seconds(row.WallSeconds)}{left}");

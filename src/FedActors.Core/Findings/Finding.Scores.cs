@@ -22,6 +22,10 @@ internal partial record Finding
     /// <param name="HasLackedSites">Whether a site was absent for a part of the training.</param>
     public sealed record ClassMissed(IReadOnlyList<string> Classes, bool IsRestricted, bool HasLackedSites) : Note
     {
+        /// <summary>Whether a site has not permitted the sums from which the network's last layer would have been fitted.</summary>
+        [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+        public bool LacksSums { get; init; }
+
         public static IEnumerable<Finding> Find(ModelEvidence evidence)
         {
             if (evidence is not { IsExperiment: false, Summary.MissedClasses: { } classes })
@@ -32,7 +36,8 @@ internal partial record Finding
             bool isFree = evidence.Run?.Automatic is { ChoosesEnd: true } and ({ ChoosesSteps: true } or { ShortensTasks: true });
             bool canBeFree = evidence.Run is { IsEvaluation: false, Versions: null, Privacy: null, Local.ExamplePrivacy: null };
             bool hasLacked = evidence.LostSites is not [] || evidence.ListDeparted().Any() || evidence.Control?.JoinedAt > 0;
-            return [new ClassMissed(classes, IsRestricted: canBeFree && !isFree, hasLacked)];
+            bool lacksSums = evidence.Control?.LastLayer is { LacksConsent: true };
+            return [new ClassMissed(classes, IsRestricted: canBeFree && !isFree, hasLacked) { LacksSums = lacksSums }];
         }
 
         public override string Describe()
@@ -40,8 +45,10 @@ internal partial record Finding
             const string Free = "Train with training.automatic = true, and state neither run.rounds, training.epochs, "
                 + "training.steps-max, training.optimizer nor a strategy. ";
             const string Repeat = "Repeat the run while all sites are connected. ";
+            const string Permit = "If all sites permit own-sums, the run can fit the network's last layer to all classes. ";
             return $"the model misses the {(Classes.Count == 1 ? "class" : "classes")} {string.Join(", ", Classes)}: it finds "
                 + $"fewer than a quarter of those test rows. {(IsRestricted ? Free : "")}{(HasLackedSites ? Repeat : "")}"
+                + (LacksSums ? Permit : "")
                 + "If a class is rare, divide each class's probability by its share of the rows, and take the highest.";
         }
     }

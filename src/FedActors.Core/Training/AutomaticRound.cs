@@ -10,7 +10,8 @@ internal sealed class AutomaticRound(RunOptions options, TrainingControl control
     private const double Passes = 20;
 
     // With fewer rounds than these, local training must do more of the work.
-    private const int LinearRoundsMin = 30, DenseRoundsMin = 50, NetworkRoundsMin = 100;
+    public const int NetworkRoundsMin = 100;
+    private const int LinearRoundsMin = 30, DenseRoundsMin = 50;
 
     private const int AnnealRoundsMin = 100, ImagesMin = 2000;
 

@@ -3,8 +3,8 @@ using System.Numerics.Tensors;
 namespace FedActors.Core.Training;
 
 /// <summary>
-/// Lets new sites score the best model: the run returns to it, and trains on from there. The task is an ordinary one, so every
-/// trainer and every release can take it. Decision record 70 gives the reasons.
+/// Returns to the best model, so that a newcomer can score it or a worse fit of its last layer is undone. The task is an ordinary
+/// one, so every trainer can take it. Decision record 70 gives the reasons.
 /// </summary>
 /// <param name="permitsOwnSums">Whether a connected site lets the seed node learn its part of a masked sum.</param>
 internal sealed class FinalistRecall(RunOptions options, Func<int, bool> permitsOwnSums)
@@ -14,7 +14,7 @@ internal sealed class FinalistRecall(RunOptions options, Func<int, bool> permits
     // An overshoot is seen one step late, and its two long steps take about as many rounds to undo.
     private const int OvershootRounds = 4;
 
-    /// <summary>Marks the best model as this round's next one, if it leads although a present site has not seen it.</summary>
+    /// <summary>Marks the best model as this round's next one, if there is a reason to return to it.</summary>
     public TrainingControl Plan(TrainingControl control, RoundPlan plan)
     {
         int round = plan.Round.Value;
@@ -27,13 +27,14 @@ internal sealed class FinalistRecall(RunOptions options, Func<int, bool> permits
 
         // Two sums for one model reveal the sites that are in only one of them, and any site may miss the second.
         bool isPermitted = options.Encryption is null || asked.Union(best.Cohort).All(permitsOwnSums);
-        if (!isPermitted || !(HasBeatenFit(control, best, round) || NeedsScores(control, best, asked, round)))
+        bool undoesFit = HasBeatenFit(control, best, round);
+        if (!isPermitted || !(undoesFit || NeedsScores(control, best, asked, round)))
         {
             return control;
         }
 
         Finalist[] marked = [.. evidence.Finalists.Select(each => each == best ? each with { RecalledIn = round } : each)];
-        return control with { Evidence = evidence with { Finalists = marked } };
+        return control with { Evidence = evidence with { Finalists = marked }, Return = new(round, best.Round, undoesFit) };
     }
 
     /// <summary>

@@ -33,7 +33,10 @@ internal sealed class LastLayerPlanner(RunOptions options, Func<ClientId, Capabi
         }
 
         LayerFitting fitting = control.LastLayer ?? new LayerFitting(Due: Math.Min(FirstRound, LastChance));
-        SumSeries? series = MayAsk(control, plan) ? fitting.Series ?? Begin(control, fitting, plan) : null;
+
+        // The sum of a class's only holder is that site's own, and sums of different cohorts reveal their difference.
+        fitting = fitting with { LacksConsent = plan.Slots.Any(slot => capabilitiesOf(slot.Client) is not { PermitsOwnSums: true }) };
+        SumSeries? series = !fitting.LacksConsent && MayAsk(control, plan) ? fitting.Series ?? Begin(control, fitting, plan) : null;
         bool hasLayer = series is not null && FindLayer(fitting, series) is not null;
         return control with { LastLayer = fitting with { Series = hasLayer ? series : null } };
     }
@@ -106,13 +109,11 @@ internal sealed class LastLayerPlanner(RunOptions options, Func<ClientId, Capabi
         return fitting with { Series = null, Due = endsWithFit ? Math.Min(due, LastChance) : due };
     }
 
-    /// <summary>The sum of a class's only holder is that site's own, and sums of different cohorts reveal their difference.</summary>
     private bool MayAsk(TrainingControl control, RoundPlan plan)
     {
         int round = plan.Round.Value;
         bool isSteady = control is { AnnealsAfter: null, Handovers: null, Excluded: null, TakesLongTasks: false };
-        return isSteady && round > 1 && round <= LastChance
-            && plan.Slots.All(slot => slot.Region is null && capabilitiesOf(slot.Client) is { PermitsOwnSums: true });
+        return isSteady && round > 1 && round <= LastChance && plan.Slots.All(slot => slot.Region is null);
     }
 
     private SumSeries? Begin(TrainingControl control, LayerFitting fitting, RoundPlan plan)

@@ -50,6 +50,8 @@ internal sealed class TrainingController
         }
 
         control = OwnTasks.Plan(_options, CompareClasses(control, classes), classes);
+        bool acceptsEpochs = !plan.Slots.Any(slot => _capabilitiesOf(slot.Client) is { HasApprovedEpochs: true });
+        control = OwnTasks.Lengthen(_options, control, plan.Round.Value, acceptsEpochs && !AreClassesUnlike(control, classes));
         LocalTraining local = new AutomaticRound(_options, control, plan.Round.Value).Local;
         local = _lastLayer.Ask(control, StatisticsPlanner.Plan(control, plan.Round.Value, local));
         if (local.Automatic is { Sums: not null })

@@ -15,6 +15,7 @@ public sealed class Round
         (_row, Number, Duration, LeaderEpoch) = (row, row.Round, row.ClosedAt - row.StartedAt, row.Epoch);
         (TrainingLoss, ValidationLoss, Metrics) = (row.TrainLoss, row.ValidationLoss, row.NamedMetrics ?? Metrics);
         (Contributors, Stragglers) = (row.Sites?.Counted ?? [], row.Sites?.Stragglers ?? []);
+        (ReturnedTo, HasFittedLayer) = (row.ReturnedTo, row.HasFittedLayer);
         (Dropouts, Refused) = (row.Sites?.Dropouts ?? [], row.Sites?.Refused ?? []);
     }
 
@@ -32,6 +33,12 @@ public sealed class Round
 
     /// <summary>The loss on the rows that the sites hold out to decide when to stop; null if the run has none.</summary>
     public double? ValidationLoss { get; init; }
+
+    /// <summary>The round of the earlier model from which training continues; null if this round's own step stands.</summary>
+    public int? ReturnedTo { get; init; }
+
+    /// <summary>Whether the round has fitted the network's last layer to the sites' class sums, instead of training.</summary>
+    public bool HasFittedLayer { get; init; }
 
     /// <summary>What your own code has reported, by name. The names from training begin with <c>train_</c>.</summary>
     public IReadOnlyDictionary<string, double> Metrics { get; init; } =

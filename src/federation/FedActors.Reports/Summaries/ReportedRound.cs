@@ -81,6 +81,14 @@ internal sealed record ReportedRound
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Problem { get; init; }
 
+    /// <inheritdoc cref="RoundRecord.Return"/>
+    [JsonIgnore]
+    public ModelReturn? Return { get; init; }
+
+    /// <inheritdoc cref="RoundRecord.HasFittedLayer"/>
+    [JsonIgnore]
+    public bool HasFittedLayer { get; init; }
+
     /// <summary>The Euclidean norm of the difference between the new and the old model.</summary>
     public required double UpdateNorm { get; init; }
 

@@ -199,6 +199,11 @@ internal sealed class RunLines(ILogger log, Func<ClientId, string> nameOf, int r
             Say(LogLevel.Warning, "metrics-trouble", $"round {round}: {problem}", ("round", round), ("reason", problem));
         }
 
+        if (record.Return is { } returned)
+        {
+            Say(LogLevel.Information, "model-return", $"round {round}: {returned.Describe()}", ("round", round), ("to", returned.To));
+        }
+
         if (_lastRoundLine is { } last && now - last < RoundLineEvery && round < roundsMax)
         {
             _roundsUnsaid++;
@@ -222,6 +227,7 @@ internal sealed class RunLines(ILogger log, Func<ClientId, string> nameOf, int r
         string named = (metrics.ValidationLoss is { } validated ? $"; validation loss {Figures.Loss(validated)}" : "")
             + (metrics.Named.Trained().ByLabel() is { } trained ? $"; {MetricText.Named(trained)}" : "")
             + (PooledMetrics.Of(round, metrics) is { } tested ? $"; {MetricText.Named(tested.Metrics.ByLabel(), tested.Round, tested.Sites)}" : "");
+        named += record.HasFittedLayer ? "; last layer fitted to the sites' sums" : "";
         string unsaid = _roundsUnsaid > 0 ? $"  ({Figures.Count(_roundsUnsaid, "round")} before it not shown)" : "";
         Say(LogLevel.Information, "round",
             $"round {round} of {roundsMax}  {Figures.Quality(accuracy, loss)}  {on}counted "

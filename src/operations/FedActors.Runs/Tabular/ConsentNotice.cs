@@ -6,8 +6,9 @@ internal static class ConsentNotice
     /// <summary>The lines for the site's node.conf.</summary>
     public const string Settings = """
         # This site agrees that a masked model's run may continue without it, give it less work or admit it late. The seed
-        # node can then work out this site's own sums as if they were unmasked, including those of single rows. Without the
-        # next line, such a run waits for this site.
+        # node can then work out this site's own sums as if they were unmasked, including those of single rows. A network
+        # may also ask for the sums of each class that reaches this site's threshold. Without the next line, such a run waits
+        # for this site, and a network's last layer is only trained.
         node.policy.permissions += own-sums
 
         """;

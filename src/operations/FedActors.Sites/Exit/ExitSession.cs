@@ -319,6 +319,11 @@ internal sealed class ExitSession(
 
         string purpose =
             outgoing.Task is { Query.Purpose: { Length: > 0 } stated } task && task.Key == key ? $": {stated}" : "";
+        if (outgoing.Task is { Local.Automatic.Sums: { } asked } current && current.Key == key)
+        {
+            purpose = $": {DisclosureList.ClassSums}, for {ShownText.Shorten(asked.Layer, ClassSumsTask.NameMax)}";
+        }
+
         SiteLogEntry entry = exit.Release(part, sum?.Kind ?? "update", (sum?.Summary ?? ReleaseText.Of(note)) + purpose) with
         {
             Round = key.Round.Value,

@@ -71,6 +71,7 @@ internal static partial class Outbound
             RefusesChangedSites = claims.RefusesChangedSites,
             PermitsChangedSites = claims.PermitsChangedSites,
             PermitsOwnSums = claims.PermitsOwnSums,
+            HasApprovedEpochs = claims.HasApprovedEpochs,
         };
     }
 

@@ -28,6 +28,7 @@ internal static class NodeClient
             : CapabilitiesOf(options, task) with
             {
                 UploadsMin = quorum > 1 ? quorum : null, Classes = ListClasses(task, part), PermitsOwnSums = PermitsOwnSums(part),
+                HasApprovedEpochs = part is { NeedsApproval: true },
                 OtherVersions = part?.Code?.Requirements.OtherVersions is [_, ..] versions
                     ? ShownText.Shorten(string.Join(", ", versions), Capabilities.VersionsLengthMax / 4) : null,
             };

@@ -11,6 +11,8 @@ internal static class DisclosureList
     private const string Variety =
         "whether a column has at most 20 different numbers, and the order by frequency of more than 100 categories";
 
+    public const string ClassSums = "each class's count and sum of the last layer's inputs, and the sum of their products";
+
     private static readonly SendingRuns Automatic = SendingRuns.Rounds.Where(
         "Automatic training", run => run.Method.Automatic is { Validates: true });
 
@@ -64,6 +66,13 @@ internal static class DisclosureList
             Hidden, "in some rounds, if the model has batch normalisation, that loss with this site's own statistics")
         {
             Remark = "The statistics themselves [stay at the site](deep-networks.md#batch-normalisation)",
+        },
+        new(Automatic.Where("Automatic training of a network, with `own-sums`", run => run.Method.Model.IsOfProcess)
+                .IfAllowed(SiteMetrics.TestLoss),
+            Hidden, $"in some rounds, if this site permits own-sums, {ClassSums}, which masks do not hide if no other site has "
+                + "the class")
+        {
+            Remark = "They [replace the update](training.md#the-last-layer-is-fitted-to-sums), and omit classes below the threshold",
         },
         new(Automatic.Where("Automatic training without a table", run => !run.AgreesOnColumns).IfAllowed(SiteMetrics.Columns),
             None, "which of the model's classes this site holds"),

@@ -16,6 +16,10 @@ internal sealed record ModelTerms(ModelKind Kind, IReadOnlyList<int> Hidden, Act
     [JsonIgnore]
     public bool MayHaveStatistics => Normalisation == Normalisation.Batch || new ModelOptions { Kind = Kind }.IsKnownToSites;
 
+    /// <inheritdoc cref="ModelOptions.IsOfProcess"/>
+    [JsonIgnore]
+    public bool IsOfProcess => new ModelOptions { Kind = Kind }.IsOfProcess;
+
     public static ModelTerms Of(ModelOptions model) => new(model.Kind, model.Hidden, model.Activation, model.Normalisation, model.Groups)
     {
         Trained = model.Trained.Count == 0 ? null : model.Trained, Layers = model.Kind == ModelKind.Cnn ? model.Layers : null,

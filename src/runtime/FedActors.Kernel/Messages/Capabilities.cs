@@ -48,6 +48,10 @@ public sealed record Capabilities(
     [DefaultValue(false)]
     public bool PermitsOwnSums { get; init; }
 
+    /// <summary>Whether the site's steward has approved the run's epochs, so that no task may have more.</summary>
+    [DefaultValue(false)]
+    public bool HasApprovedEpochs { get; init; }
+
     /// <summary>The start of the digest of the site's script or assembly, and any class; null if it has no such code.</summary>
     [MaxLength(CodeLengthMax)]
     public string? Code { get; init; }

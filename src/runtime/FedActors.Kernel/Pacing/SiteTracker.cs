@@ -315,7 +315,7 @@ internal sealed class SiteTracker
 
     private void FollowTaskLength(TrainingControl? control)
     {
-        int? steps = control?.LongSteps ?? control?.OwnSteps;
+        int? steps = control?.LongSteps ?? control?.OwnEpochs ?? control?.OwnSteps;
         if (Fleet.LongSteps == steps)
         {
             return;

@@ -13,6 +13,9 @@ internal sealed record LayerFitting(int Due)
     /// <summary>The number of fits in a row that were worse than the trained layer, or that lacked a class.</summary>
     public int Failures { get; init; }
 
+    /// <summary>Whether a site of the last round has not permitted its own sums.</summary>
+    public bool LacksConsent { get; init; }
+
     /// <summary>The last round that asked for sums; 0 if none has.</summary>
     public int SummedIn { get; init; }
 

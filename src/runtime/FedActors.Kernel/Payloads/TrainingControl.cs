@@ -57,6 +57,10 @@ internal sealed record TrainingControl(long Rows, long SiteRows, IReadOnlyList<i
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public int? OwnSteps { get; init; }
 
+    /// <summary>The epochs of a user's network while they make up for few stated rounds; null if it trains the usual ones.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public int? OwnEpochs { get; init; }
+
     /// <summary>Null unless the run has begun with quasi-Newton steps.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public ConvexFit? Convex { get; init; }
@@ -92,6 +96,10 @@ internal sealed record TrainingControl(long Rows, long SiteRows, IReadOnlyList<i
     /// <summary>Null until a trained model has been scored, and once the sites train on all rows.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public ValidationEvidence? Evidence { get; init; }
+
+    /// <summary>The last return to an earlier model; null if there was none.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public ModelReturn? Return { get; init; }
 
     /// <summary>The last round in which the loss fell noticeably, the rates changed, or a site joined.</summary>
     public int WaitsSince { get; init; }
@@ -132,6 +140,15 @@ internal sealed record TrainingControl(long Rows, long SiteRows, IReadOnlyList<i
     /// number only if that has happened.
     /// </summary>
     public int? CoastsBelow { get; init; }
+}
+
+/// <param name="Round">The round whose next model is the earlier one.</param>
+/// <param name="To">The round that made that model.</param>
+/// <param name="UndoesFit">Whether a fitted last layer was worse. Otherwise a newcomer is to score the model.</param>
+internal sealed record ModelReturn(int Round, int To, bool UndoesFit)
+{
+    public string Describe() => $"training continues from the model of round {To}, which has the lowest validation loss. "
+        + (UndoesFit ? "A last layer that was fitted to the sites' sums was worse" : "A site that joined later has yet to score it");
 }
 
 /// <param name="Cosine">The mean cosine between the updates of two of the sites.</param>

@@ -156,6 +156,14 @@ public sealed record RoundRecord
 
     private Cached<RecordLink> _link;
 
+    /// <summary>Null unless training continues from an earlier model instead of this round's step.</summary>
+    [JsonIgnore]
+    internal ModelReturn? Return => Control?.Return?.Round == Round.Value ? Control.Return : null;
+
+    /// <summary>Whether the next model's last layer was fitted to the sites' class sums.</summary>
+    [JsonIgnore]
+    internal bool HasFittedLayer => Control?.LastLayer?.Last?.Round == Round.Value;
+
     /// <summary>
     /// Returns the models that the run may still export: the best one first, and then the other finalists. The sums of their
     /// last layers follow, because those are stored like models.

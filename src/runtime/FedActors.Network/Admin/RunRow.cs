@@ -92,6 +92,14 @@ internal sealed record RoundRow(
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public double? ValidationLoss { get; init; }
 
+    /// <summary>The round of the earlier model from which training continues; null if this round's own step stands.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public int? ReturnedTo { get; init; }
+
+    /// <inheritdoc cref="RoundRecord.HasFittedLayer"/>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool HasFittedLayer { get; init; }
+
     /// <summary>The mean bits for a value of an update; null if the run's settings fix the encoding.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public double? UploadBits { get; init; }
@@ -125,6 +133,8 @@ internal sealed record RoundRow(
         Problem = record.Metrics.Problem,
         Pacing = record.Pacing,
         ValidationLoss = record.Metrics.ValidationLoss,
+        ReturnedTo = record.Return?.To,
+        HasFittedLayer = record.HasFittedLayer,
         UploadBits = record.Encoding?.UploadBits,
         DownloadBits = record.Encoding?.DownloadBits,
     };
