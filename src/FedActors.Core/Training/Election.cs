@@ -62,7 +62,7 @@ internal sealed class Election(AutomaticTraining may, TrainingControl control, i
         // In the first rounds and after a join, the loss swings although the network does not overfit.
         bool isSteady = !may.IsLinear && round > StepKind.PatienceMin && !control.HasRecentJoin(round);
         bool hasRisen = ValidationScore.Pool(model.Scores) > StepKind.Overfit * PoolOn(finalist, model.Scores);
-        bool isAlike = finalist.Sums.HasValue == model.Sums.HasValue;
+        bool isAlike = finalist.IsFitted == model.IsFitted;
         return isSteady && isAlike && hasRisen ? finalist with { PrecedesOverfitting = true } : finalist;
     }
 
@@ -71,7 +71,7 @@ internal sealed class Election(AutomaticTraining may, TrainingControl control, i
     private bool Beats(Finalist later, Finalist earlier)
     {
         // The earlier model has no scores on the rows of a class that it has never been taught.
-        if (later.Sums is not null && earlier.Round < control.NewClassAt && later.Round >= control.NewClassAt)
+        if (later.IsFitted && earlier.Round < control.NewClassAt && later.Round >= control.NewClassAt)
         {
             return true;
         }
@@ -100,9 +100,16 @@ internal sealed class Election(AutomaticTraining may, TrainingControl control, i
     private double EstimateHarm(Finalist later, Finalist earlier, double loss)
     {
         int[] unheard = [.. earlier.Cohort.Except(later.Scores.SelectMany(score => score.Sites)).Intersect(control.MissingSites)];
-        if (unheard is [] || !may.Protects)
+        if (!may.Protects)
         {
             return 0;
+        }
+
+        if (unheard is [])
+        {
+            // A layer that was fitted to an absent site's sums has its classes, although that site has not scored it.
+            double lost = (double)(control.Protection?.Classes?.Count ?? 0) / (control.Classes?.Count ?? 1);
+            return earlier.IsFitted && later.ForgetsClass ? lost * EstimateForgetting(loss) : 0;
         }
 
         ValidationScore[] said = [.. earlier.Measured.Where(score => score.Sites.Intersect(unheard).Any())];
@@ -110,9 +117,7 @@ internal sealed class Election(AutomaticTraining may, TrainingControl control, i
         double reached = ValidationScore.Pool(said), first = control.History?.First ?? reached;
         if (later.ForgetsClass)
         {
-            // A pretrained model knew the class before its first loss.
-            double untrained = Math.Max(first, Math.Log(control.Classes?.Count ?? 1));
-            return share * RiskOfForgetting * Math.Max(0, untrained - reached);
+            return share * EstimateForgetting(reached);
         }
 
         // If all sites together had stopped beating a model, the others' later gain is probably at the absent ones' expense.
@@ -121,6 +126,14 @@ internal sealed class Election(AutomaticTraining may, TrainingControl control, i
             ? RiskOnceSettled
             : RiskWhileLearning * EstimateDissimilarity(unheard);
         return share * risk * Math.Clamp(first - reached, 0, loss);
+    }
+
+    /// <summary>Returns what forgetting a class may add to the loss on its rows.</summary>
+    private double EstimateForgetting(double reached)
+    {
+        // A pretrained model knew the class before its first loss.
+        double untrained = Math.Max(control.History?.First ?? reached, Math.Log(control.Classes?.Count ?? 1));
+        return RiskOfForgetting * Math.Max(0, untrained - reached);
     }
 
     /// <summary>Returns the expected dissimilarity of some sites' updates to the others'; 1 if that is unknown.</summary>

@@ -34,7 +34,8 @@ internal sealed class FinalistRecall(RunOptions options, Func<int, bool> permits
         }
 
         Finalist[] marked = [.. evidence.Finalists.Select(each => each == best ? each with { RecalledIn = round } : each)];
-        return control with { Evidence = evidence with { Finalists = marked }, Return = new(round, best.Round, undoesFit) };
+        var back = new ModelReturn(round, best.Round, best.Model, undoesFit ? ReturnCause.WorseFit : ReturnCause.Newcomer);
+        return control with { Evidence = evidence with { Finalists = marked }, Return = back };
     }
 
     /// <summary>
@@ -71,7 +72,7 @@ internal sealed class FinalistRecall(RunOptions options, Func<int, bool> permits
     /// <summary>Whether the last fit has replaced the best model's layer by a worse one.</summary>
     private static bool HasBeatenFit(TrainingControl control, Finalist best, int round) =>
         control.LastLayer is { Failures: > 0, Last: { } fit } && round == fit.Round + 2
-        && best.Round >= fit.Began - 1 && best.Round < fit.Round;
+        && best.Round >= fit.Series.Began - 1 && best.Round < fit.Round;
 
     /// <summary>Whether the model is from before a newcomer's arrival, and the others have not found a later one better.</summary>
     private bool NeedsScores(TrainingControl control, Finalist best, int[] asked, int round)
@@ -80,8 +81,9 @@ internal sealed class FinalistRecall(RunOptions options, Func<int, bool> permits
         bool isUnseen = latest.SelectMany(score => score.Sites).Intersect(asked).Except(best.Cohort).Any();
         bool isDue = control.HasRecentJoin(round) && best.Round < control.ArrivedAt - 1;
 
-        // While all classes are present, a new fit takes the newcomer in without discarding any training.
-        bool canFitAgain = best.Sums is not null && control.Protection?.Classes is null;
+        // A new fit takes the newcomer in, unless the sites distil an absent class instead.
+        bool distils = options.Automatic!.Distils && control.Protection?.Classes is not null;
+        bool canFitAgain = control.LastLayer is { Last: not null, LacksConsent: false } && !distils;
         return isUnseen && isDue && !canFitAgain && !MayLeadByOvershoot(control, best, round)
             && !IsOvertaken(control, best, latest);
     }

@@ -20,8 +20,8 @@ internal static class GainLimiter
     public static double? Follow(TrainingControl control, Finalist model, double gain, bool isBest)
     {
         bool precedesJoin = model.Round <= control.JoinedAt;
-        bool followsFit = control.LastLayer?.Last?.Round >= model.Round - 1;
-        if (!precedesJoin && !followsFit && HasOvershot(control.Evidence ?? ValidationEvidence.None, model))
+        bool isOwnStep = !(control.LastLayer?.Last?.Round >= model.Round - 1) && control.Return?.Round != model.Round;
+        if (!precedesJoin && isOwnStep && HasOvershot(control.Evidence ?? ValidationEvidence.None, model))
         {
             double least = control.AreSitesUnlike ? UnlikeLimitMin : LimitMin;
             return Math.Max(least, Math.Min(gain / 2, control.GainLimit ?? double.MaxValue));
@@ -31,11 +31,10 @@ internal static class GainLimiter
         return isBest && isHeldBack ? Recovery * control.GainLimit : control.GainLimit;
     }
 
-    /// <summary>Compares the model with the one before it, on the sites that have scored both. A recall is no step.</summary>
+    /// <summary>Compares the model with the one before it, on the sites that have scored both.</summary>
     private static bool HasOvershot(ValidationEvidence evidence, Finalist model)
     {
         ValidationScore[] before = [.. evidence.Latest.Where(score => model.FindScore(score.Sites) is not null)];
-        return before is not [] && evidence.FindRecalledIn(model.Round) is null
-            && Election.PoolOn(model, before) > Overshoot * ValidationScore.Pool(before);
+        return before is not [] && Election.PoolOn(model, before) > Overshoot * ValidationScore.Pool(before);
     }
 }

@@ -7,11 +7,14 @@ namespace FedActors.Core.Training;
 /// <param name="capabilitiesOf">Returns what a connected site has stated.</param>
 internal sealed class LastLayerPlanner(RunOptions options, Func<ClientId, Capabilities?> capabilitiesOf)
 {
-    private const int FirstRound = 3, SeriesRoundsMax = 4, FailuresMax = 6;
+    private const int FirstRound = 2, SeriesRoundsMax = 4, FailuresMax = 6;
 
     // Fits are this many rounds apart, or this share of the rounds so far. Each failure doubles the distance.
     private const int IntervalMin = 5;
     private const double IntervalShare = 1.0 / 8;
+
+    // Two losses that differ by this share of the first one are equal.
+    private const double NegligibleShare = 0.005;
 
     /// <summary>The last round that leaves another one to validate the fit.</summary>
     private int LastChance => options.RoundsMax - 1;
@@ -32,11 +35,24 @@ internal sealed class LastLayerPlanner(RunOptions options, Func<ClientId, Capabi
             return control;
         }
 
-        LayerFitting fitting = control.LastLayer ?? new LayerFitting(Due: Math.Min(FirstRound, LastChance));
-
         // The sum of a class's only holder is that site's own, and sums of different cohorts reveal their difference.
-        fitting = fitting with { LacksConsent = plan.Slots.Any(slot => capabilitiesOf(slot.Client) is not { PermitsOwnSums: true }) };
-        SumSeries? series = !fitting.LacksConsent && MayAsk(control, plan) ? fitting.Series ?? Begin(control, fitting, plan) : null;
+        Capabilities?[] sites = [.. plan.Slots.Select(slot => capabilitiesOf(slot.Client))];
+        bool lacksConsent = sites.Any(site => site is not { PermitsOwnSums: true });
+        LayerFitting fitting = (control.LastLayer ?? new LayerFitting(Due: FirstRound)) with { LacksConsent = lacksConsent };
+        if (lacksConsent || !MayAsk(control, plan))
+        {
+            return control with { LastLayer = fitting with { Series = null } };
+        }
+
+        int round = plan.Round.Value;
+        int[] held = [.. sites.SelectMany(site => site!.Classes ?? []).Where(label => label is >= 0 and < Capabilities.ClassesMax).Distinct()];
+        if (ChooseReturn(control, fitting, held, round) is { } back)
+        {
+            return control with { LastLayer = fitting with { Series = null }, Return = back };
+        }
+
+        SumSeries? series = control.ArrivedAt == round ? null : fitting.Series;
+        series ??= Begin(control, fitting, held, round);
         bool hasLayer = series is not null && FindLayer(fitting, series) is not null;
         return control with { LastLayer = fitting with { Series = hasLayer ? series : null } };
     }
@@ -58,9 +74,9 @@ internal sealed class LastLayerPlanner(RunOptions options, Func<ClientId, Capabi
     }
 
     /// <summary>Notes what a closed round's sums have led to.</summary>
-    public TrainingControl Record(TrainingControl control, RoundPlan plan, SumsOutcome? outcome)
+    public TrainingControl Record(TrainingControl control, RoundPlan plan, CloseResult result)
     {
-        if (outcome is null || control.LastLayer is not { Series: { } series } fitting)
+        if (result.Sums is not { } outcome || control.LastLayer is not { Series: { } series } fitting)
         {
             return control;
         }
@@ -74,7 +90,7 @@ internal sealed class LastLayerPlanner(RunOptions options, Func<ClientId, Capabi
             {
                 SumsOutcome.Fitted fitted => Schedule(fitting, round) with
                 {
-                    Last = new LayerFit(series.Began, round, fitted.Sums), Scale = fitted.Scale,
+                    Last = new LayerFit(series with { Sums = fitted.Sums }, round, result.NextModel), Scale = fitted.Scale,
                 },
                 SumsOutcome.Empty => fitting with { Rejected = fitting.Rejected + 1 },
                 SumsOutcome.Misscaled misscaled when hasTime => fitting with { Scale = misscaled.Scale },
@@ -89,13 +105,14 @@ internal sealed class LastLayerPlanner(RunOptions options, Func<ClientId, Capabi
     public TrainingControl Judge(TrainingControl control, Finalist model)
     {
         ValidationScore[] trained = [.. (control.Evidence?.Latest ?? []).Where(score => model.FindScore(score.Sites) is not null)];
-        if (model.Sums is null || trained is [])
+        if (!model.IsFitted || trained is [])
         {
             return control;
         }
 
         LayerFitting fitting = control.LastLayer!;
-        bool hasLost = Election.PoolOn(model, trained) > ValidationScore.Pool(trained);
+        double negligible = NegligibleShare * (control.History?.First ?? 0);
+        bool hasLost = Election.PoolOn(model, trained) > (StepKind.Overfit * ValidationScore.Pool(trained)) + negligible;
         return control with { LastLayer = Schedule(fitting with { Failures = hasLost ? fitting.Failures + 1 : 0 }, model.Round) };
     }
 
@@ -113,25 +130,39 @@ internal sealed class LastLayerPlanner(RunOptions options, Func<ClientId, Capabi
     {
         int round = plan.Round.Value;
         bool isSteady = control is { AnnealsAfter: null, Handovers: null, Excluded: null, TakesLongTasks: false };
-        return isSteady && round > 1 && round <= LastChance && plan.Slots.All(slot => slot.Region is null);
+        return isSteady && round >= FirstRound && round <= LastChance && plan.Slots.All(slot => slot.Region is null);
     }
 
-    private SumSeries? Begin(TrainingControl control, LayerFitting fitting, RoundPlan plan)
+    private SumSeries? Begin(TrainingControl control, LayerFitting fitting, int[] held, int round)
     {
-        int round = plan.Round.Value;
-        int[] held = [.. plan.Slots.SelectMany(slot => capabilitiesOf(slot.Client)?.Classes ?? []).Distinct()];
-        int[] known = [.. control.Classes ?? []];
-        int[] classes = [.. known.Union(held).Where(label => label is >= 0 and < Capabilities.ClassesMax).Order()];
-
-        // An absent site's sums are valid only for the features on which they were measured.
-        if (control.Evidence?.FindRecalledIn(round - 1) is { Sums: { } kept })
+        int[] classes = [.. held.Union(control.Classes ?? []).Order()];
+        if (control.Return is { Cause: ReturnCause.AbsentClasses } back && back.Round == round - 1)
         {
-            return new SumSeries(round, classes, kept);
+            return new SumSeries(round, classes, fitting.Last!.Series.Sums);
         }
 
-        bool isDue = round >= fitting.Due || control.ArrivedAt == round;
-        bool awaitsScore = fitting.Last?.Round == round - 1 && control.ArrivedAt != round;
-        return isDue && !awaitsScore && classes.Length > 1 && !known.Except(held).Any() ? new SumSeries(round, classes, null) : null;
+        // The same sites would give the same fit again if nothing but the last layer is trained.
+        bool mayDiffer = fitting.Last is null || options.Shape!.Tensors.Count > 2;
+        bool isDue = control.ArrivedAt == round || (mayDiffer && round >= fitting.Due);
+        return isDue && classes.Length > 1 && classes.Length == held.Length ? new SumSeries(round, classes, Sums: null) : null;
+    }
+
+    /// <summary>
+    /// An absent site's sums are valid only for the features on which they were measured. A newcomer's classes therefore join
+    /// them in the last fitted model, unless the sites can distil the absent classes.
+    /// </summary>
+    private ModelReturn? ChooseReturn(TrainingControl control, LayerFitting fitting, int[] held, int round)
+    {
+        if (fitting.Last is not { } fit || options.Automatic!.Distils || round >= LastChance)
+        {
+            return null;
+        }
+
+        int[] absent = [.. (control.Classes ?? []).Except(held)];
+        bool hasNewcomer = control.ArrivedAt == round && held.Except(fit.Series.Classes).Any();
+        return hasNewcomer && absent is not [] && !absent.Except(fit.Series.Classes).Any()
+            ? new ModelReturn(round, fit.Round, fit.Model, ReturnCause.AbsentClasses)
+            : null;
     }
 
     private LinearLayer? FindLayer(LayerFitting fitting, SumSeries series) =>

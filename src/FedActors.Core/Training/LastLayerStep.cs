@@ -11,8 +11,7 @@ internal sealed class LastLayerStep(
     // Between these sizes, scaled features are neither clamped nor lost in the rounding of a masked sum.
     private const double MagnitudeMin = 1.0 / 16, MagnitudeMax = SumsLayout.FeatureMax / 8, ScaleMax = 1L << 30;
 
-    // The same change of all biases leaves the probabilities as they are.
-    private const float BiasShift = 1f / 64;
+    private const float ShiftPerRound = 1f / 4096;
 
     private readonly ClassSumsTask _task = plan.Local.Automatic!.Sums!;
 
@@ -22,10 +21,17 @@ internal sealed class LastLayerStep(
     /// <param name="own">The server's vectors.</param>
     public SumsOutcome Take(IClosedSum sum, Span<float> next, Span<float> own)
     {
-        // A site unmasks only two sums for one model, so even a round without a fit must lead to another one.
-        Span<float> biases = next.Slice(Layout.Layer.Biases.Offset, Layout.Layer.Outputs);
-        TensorPrimitives.Add(biases, BiasShift, biases);
+        SumsOutcome outcome = Fit(sum, next, own);
 
+        // A site unmasks only two sums for one model, so every round must lead to a new one. The same change of all biases
+        // leaves the probabilities as they are.
+        Span<float> biases = next.Slice(Layout.Layer.Biases.Offset, Layout.Layer.Outputs);
+        TensorPrimitives.Add(biases, ShiftPerRound * plan.Round.Value, biases);
+        return outcome;
+    }
+
+    private SumsOutcome Fit(IClosedSum sum, Span<float> next, Span<float> own)
+    {
         ClassMoments moments = Layout.Read(sum);
         if (!Enumerable.Range(0, moments.Classes).Any(moments.Has))
         {

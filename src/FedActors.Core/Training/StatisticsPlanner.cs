@@ -111,7 +111,7 @@ internal sealed class StatisticsPlanner(RunOptions options)
     {
         // A round that returns to a finalist discards what it has refreshed, and one that asks for sums refreshes nothing.
         int previous = comparison.Round - 1;
-        bool isFresh = check.RefreshesIn == previous && control.Evidence?.FindRecalledIn(previous) is null
+        bool isFresh = check.RefreshesIn == previous && control.Return?.Round != previous
             && control.LastLayer?.SummedIn != previous;
         return isFresh || check.IsFrozen || check.OwnSince is not null || comparison.Misfit <= comparison.MisfitMin;
     }

@@ -71,7 +71,7 @@ internal abstract class StepKind(RunOptions options)
         ValidationHistory past = control.History!;
 
         // A trained layer is worse than a fitted one without any overfitting.
-        if (Math.Min(loss, past.Last) <= Overfit * past.Best || control.Evidence?.Winner is { Sums: not null })
+        if (Math.Min(loss, past.Last) <= Overfit * past.Best || control.Evidence?.Winner is { IsFitted: true })
         {
             return false;
         }

@@ -204,7 +204,7 @@ internal sealed class TrainingAggregation : IAggregation
     }
 
     private ModelVector? LoadRecalled(RoundPlan plan) =>
-        plan.Control?.Evidence?.FindRecalledIn(plan.Round.Value) is { } finalist ? Load(finalist.Model, finalist.Round) : null;
+        plan.Control?.Return is { } back && back.Round == plan.Round.Value ? Load(back.Model, back.To) : null;
 
     private ModelVector Load(Sha256Digest model, int round) => _ports.Models.Find(model) ?? throw new MalformedInputException(
         $"run {_options.RunId}",

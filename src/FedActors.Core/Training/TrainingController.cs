@@ -46,7 +46,8 @@ internal sealed class TrainingController
         if (_attendance.AsksAll(control))
         {
             control = _lastLayer.Plan(control, plan, AreClassesUnlike(control, classes));
-            control = control.LastLayer?.Series is null ? _recall.Plan(control, plan) : control;
+            bool isTaken = control.LastLayer?.Series is not null || control.Return?.Round == plan.Round.Value;
+            control = isTaken ? control : _recall.Plan(control, plan);
         }
 
         control = OwnTasks.Plan(_options, CompareClasses(control, classes), classes);
@@ -90,7 +91,7 @@ internal sealed class TrainingController
         state = control.PhaseIn(round) == AutomaticPhase.Annealing
             ? state with { Best = KeepModelOfAllSites(state, plan, result) }
             : Validate(state, plan, parts, result);
-        control = _lastLayer.Record(AwaitSlowSites(state.Control, round), plan, result.Sums);
+        control = _lastLayer.Record(AwaitSlowSites(state.Control, round), plan, result);
         control = _steps.SizeTasks(control, record, plan, result, _attendance.AsksAll(control));
 
         // A narrow ring is sized from earlier sums, which say nothing about another kind of task.
@@ -166,11 +167,11 @@ internal sealed class TrainingController
     private State Elect(State state, RoundPlan plan, ValidationScore[] scores)
     {
         (int round, TrainingControl control) = (plan.Round.Value, state.Control);
-        Sha256Digest? sums = control.LastLayer?.Last is { } fit && fit.Round == round - 1 ? fit.Sums : null;
+        bool isFitted = control.LastLayer?.Last?.Round == round - 1;
         var model = new Finalist(round - 1, plan.Model, scores)
         {
-            ForgetsClass = sums is null && _protection.WillForget(control, plan), Statistics = control.Statistics?.InFavourOfOwn,
-            Sums = sums,
+            ForgetsClass = !isFitted && _protection.WillForget(control, plan), IsFitted = isFitted,
+            Statistics = control.Statistics?.InFavourOfOwn,
         };
         control = _lastLayer.Judge(control, model);
         ValidationEvidence evidence = control.Evidence ?? ValidationEvidence.None;

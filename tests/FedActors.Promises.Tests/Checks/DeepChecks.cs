@@ -25,7 +25,7 @@ internal static class DeepChecks
     public static Variants MatchesPooled { get; } = Variants.Create(_ => Networks, (_, seed, draw) =>
     {
         DeepTrial trial = draw.Run(seed);
-        RequireClose($"{draw}, beside pooled training", trial, trial.Calm, trial.TrainPooled());
+        RequireClose($"{draw}, beside pooled training", trial, trial.Calm, trial.TrainPooled(trial.Calm));
         RunFinding? alarm = trial.Calm.Findings.FirstOrDefault(DeepTrial.ConcernsScale);
         Promise.Require(alarm is null || draw.Situation != Situation.Alike, Reason.FalseAlarm, $"{draw}: {alarm?.Message}");
     });

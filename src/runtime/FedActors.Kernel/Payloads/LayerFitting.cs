@@ -32,10 +32,9 @@ internal sealed record LayerFitting(int Due)
 /// <param name="Sums">The stored sums so far; null if there are none.</param>
 internal sealed record SumSeries(int Began, IReadOnlyList<int> Classes, Sha256Digest? Sums);
 
-/// <param name="Began">The first round of the series.</param>
+/// <param name="Series">The rounds that have led to the fit, and its stored sums.</param>
 /// <param name="Round">The round whose next model has the fitted layer.</param>
-/// <param name="Sums">The stored sums of that fit.</param>
-internal sealed record LayerFit(int Began, int Round, Sha256Digest Sums);
+internal sealed record LayerFit(SumSeries Series, int Round, Sha256Digest Model);
 
 /// <summary>What a round that has asked for sums has led to.</summary>
 internal abstract record SumsOutcome

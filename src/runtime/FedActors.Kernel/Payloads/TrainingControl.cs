@@ -142,15 +142,6 @@ internal sealed record TrainingControl(long Rows, long SiteRows, IReadOnlyList<i
     public int? CoastsBelow { get; init; }
 }
 
-/// <param name="Round">The round whose next model is the earlier one.</param>
-/// <param name="To">The round that made that model.</param>
-/// <param name="UndoesFit">Whether a fitted last layer was worse. Otherwise a newcomer is to score the model.</param>
-internal sealed record ModelReturn(int Round, int To, bool UndoesFit)
-{
-    public string Describe() => $"training continues from the model of round {To}, which has the lowest validation loss. "
-        + (UndoesFit ? "A last layer that was fitted to the sites' sums was worse" : "A site that joined later has yet to score it");
-}
-
 /// <param name="Cosine">The mean cosine between the updates of two of the sites.</param>
 internal sealed record SiteLikeness(IReadOnlyList<int> Sites, double Cosine);
 

@@ -36,9 +36,9 @@ internal sealed record Finalist(int Round, Sha256Digest Model, IReadOnlyList<Val
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public StatisticsLosses? Statistics { get; init; }
 
-    /// <summary>The stored sums to which its last layer was fitted; null if that layer was trained.</summary>
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
-    public Sha256Digest? Sums { get; init; }
+    /// <summary>Whether its last layer was fitted to the sites' sums.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool IsFitted { get; init; }
 
     /// <summary>The last round after which the run returned to it, so that new sites could score it; null if none.</summary>
     public int? RecalledIn { get; init; }

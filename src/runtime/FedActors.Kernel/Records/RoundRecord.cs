@@ -165,16 +165,16 @@ public sealed record RoundRecord
     internal bool HasFittedLayer => Control?.LastLayer?.Last?.Round == Round.Value;
 
     /// <summary>
-    /// Returns the models that the run may still export: the best one first, and then the other finalists. The sums of their
-    /// last layers follow, because those are stored like models.
+    /// Returns the models that the run may still export: the best one first, and then the other finalists. What a fit of the last
+    /// layer needs follows, because its sums are stored like models.
     /// </summary>
     internal Sha256Digest[] ListFinalists()
     {
         IReadOnlyList<Finalist> finalists = Best is null ? [] : Control?.Evidence?.Finalists ?? [];
         Sha256Digest?[] kept =
         [
-            Best?.Model, .. finalists.Select(finalist => finalist.Model), .. finalists.Select(finalist => finalist.Sums),
-            Control?.LastLayer?.Series?.Sums, Control?.LastLayer?.Last?.Sums,
+            Best?.Model, .. finalists.Select(finalist => finalist.Model),
+            Control?.LastLayer?.Series?.Sums, Control?.LastLayer?.Last?.Series.Sums, Control?.LastLayer?.Last?.Model,
         ];
         return [.. kept.OfType<Sha256Digest>().Distinct()];
     }

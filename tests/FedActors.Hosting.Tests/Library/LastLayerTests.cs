@@ -1,0 +1,219 @@
+using FedActors.Federation.Programs;
+using FedActors.Learning.Processes;
+using FedActors.Torch.Native;
+using Shared;
+using Shared.Deep;
+using TorchSharp;
+using TorchSharp.Modules;
+using static TorchSharp.torch;
+
+namespace FedActors.Hosting.Tests.Library;
+
+/// <summary>Four sites hold two of eight classes each, whose rows lie around their own centres.</summary>
+[Collection(nameof(SharedGenerator))]
+public sealed class LastLayerTests : LibraryTest
+{
+    private const int Sites = 4, Classes = 8, Inputs = 12, Hidden = 16;
+
+    private static readonly Job Train = Job.Train<Loop<Plain>>() with { Rounds = 12 };
+
+    public LastLayerTests()
+    {
+        Installation.RequireLibtorch();
+        TorchLibrary.LoadIfInstalled(LibtorchFolders.LibrariesIn(TorchProgram.FindLibraries()!));
+    }
+
+    [Theory]
+    [InlineData("auto", true)]
+    [InlineData("none", true)]
+    [InlineData("auto", false)]
+    public async Task A_few_rounds_teach_every_class(string encryption, bool isSimulated)
+    {
+        Job job = Train.With("aggregation.encryption", encryption);
+
+        RunResult result = await Create(isSimulated, Draw()).RunAsync(job, Cancellation);
+
+        Assert.Equal([2, 7], ListFits(result).Take(2));
+        Assert.InRange(FindWorstClass<Plain>(result), 0.85, 1);
+    }
+
+    [Fact]
+    public async Task Without_one_sites_consent_nothing_is_fitted()
+    {
+        Site[] sites = Draw((site, number) => number == 1 ? site.With("node.policy.permissions", Array.Empty<string>()) : site);
+
+        RunResult result = await SimulateAsync(Train, sites);
+
+        Assert.All(result.Rounds, round => Assert.Contains("train_steps", round.Metrics));
+        Assert.Empty(ListFits(result));
+    }
+
+    [Fact]
+    public async Task Alike_sites_train_in_every_round_with_the_steps_of_pooled_training()
+    {
+        Site[] sites = [.. Enumerable.Range(0, Sites).Select(site => CreateSite(site, [.. Enumerable.Range(0, Classes)], 14))];
+
+        RunResult result = await SimulateAsync(Train with { Rounds = 4 }, sites);
+
+        Assert.Equal([10, 40, 40, 40], result.Rounds.Select(round => Math.Round(round.Metrics["train_steps"])));
+    }
+
+    [Fact]
+    public async Task A_newcomers_classes_need_one_sum()
+    {
+        RunResult result = await SimulateAsync(Train, Draw((site, number) => number == 3 ? site.Joins(10) : site));
+
+        Assert.InRange(FindWorstClass<Plain>(result), 0.85, 1);
+        Assert.All(result.Rounds, round => Assert.Null(round.ReturnedTo));
+    }
+
+    [Theory]
+    [InlineData("auto")]
+    [InlineData("none")]
+    public async Task A_departed_sites_classes_survive_and_a_later_newcomer_adds_its_own(string encryption)
+    {
+        Site[] sites =
+        [
+            .. Draw((site, number) => number switch { 0 => site.DropsOut(6), 3 => site.Joins(9), _ => site }),
+            CreateSite(Sites, [2, 4], 50),
+        ];
+
+        RunResult result = await SimulateAsync((Train with { Rounds = 30 }).With("aggregation.encryption", encryption), sites);
+
+        Round returned = Assert.Single(result.Rounds, round => round.ReturnedTo is not null);
+        Assert.Equal([2, returned.Number + 1], ListFits(result));
+        Assert.Equal((2, returned.Number + 1), (returned.ReturnedTo, result.ModelRound));
+        Assert.InRange(FindWorstClass<Plain>(result), 0.85, 1);
+    }
+
+    [Theory]
+    [InlineData(1)]
+    [InlineData(2)]
+    [InlineData(3)]
+    public async Task Dropouts_cost_no_class_and_rewind_nothing(int seed)
+    {
+        Job job = (Train with { Rounds = 25, Seed = seed })
+            .With("faults.vanish.probability", 0.3).With("faults.vanish.returns-after", "0s");
+
+        RunResult result = await SimulateAsync(job, Draw());
+
+        Assert.InRange(FindWorstClass<Plain>(result), 0.85, 1);
+        Assert.All(result.Rounds, round => Assert.Null(round.ReturnedTo));
+    }
+
+    [Fact]
+    public async Task A_slow_sites_late_updates_do_not_mix_with_sums()
+    {
+        Job job = Train.With("run.late", "carry").With("run.deadline-min", "1ms") with { Rounds = 20 };
+        Site[] sites = [.. Draw(), CreateSite(Sites, [2, 4], 50).SlowerBy(60)];
+
+        RunResult result = await SimulateAsync(job, sites);
+
+        Round[] fits = [.. result.Rounds.Where(round => round.HasFittedLayer)];
+        Assert.NotEmpty(fits);
+        Assert.All(fits, round => Assert.Equal(round.Contributors.Distinct(), round.Contributors));
+        Assert.InRange(FindWorstClass<Plain>(result), 0.85, 1);
+    }
+
+    [Fact]
+    public async Task A_class_below_the_threshold_adds_nothing_to_the_sums()
+    {
+        async Task<float[]> FitAsync(int rowsOfRareClass)
+        {
+            Site[] sites = [.. Draw()[..3], CreateSite(3, [.. Enumerable.Repeat(6, 60), .. Enumerable.Repeat(7, rowsOfRareClass)], 1)];
+            RunResult result = await SimulateAsync(Train with { Rounds = 3 }, sites);
+            using Plain network = result.Model.ToModule<Plain>();
+            return [.. network.Head.weight[7].data<float>()];
+        }
+
+        Assert.All(await FitAsync(rowsOfRareClass: 4), weight => Assert.Equal(0, weight));
+        Assert.Contains(await FitAsync(rowsOfRareClass: 5), weight => weight != 0);
+    }
+
+    [Fact]
+    public async Task Large_features_are_scaled_and_then_fitted()
+    {
+        RunResult result = await SimulateAsync(Job.Train<Loop<Loud>>() with { Rounds = 5 }, Draw());
+
+        Assert.Equal([3], ListFits(result));
+        Assert.InRange(FindWorstClass<Loud>(result), 0.85, 1);
+    }
+
+    [Fact]
+    public async Task A_layer_that_is_not_the_last_costs_one_round_and_is_left_alone()
+    {
+        RunResult result = await SimulateAsync(Job.Train<Loop<FrozenEnd>>() with { Rounds = 12 }, Draw());
+
+        Assert.Empty(ListFits(result));
+        Assert.Equal(2, Assert.Single(result.Rounds, round => !round.Metrics.ContainsKey("train_steps")).Number);
+    }
+
+    private static IEnumerable<int> ListFits(RunResult result) =>
+        result.Rounds.Where(round => round.HasFittedLayer).Select(round => round.Number);
+
+    private static Site[] Draw(Func<Site, int, Site>? script = null) =>
+    [
+        .. Enumerable.Range(0, Sites).Select(site => CreateSite(site, [2 * site, (2 * site) + 1], 50))
+            .Select(script ?? ((site, _) => site)),
+    ];
+
+    private static Site CreateSite(int number, int[] classes, int rowsOfEach)
+    {
+        (Tensor inputs, Tensor targets) = DrawRows(number, classes, rowsOfEach);
+        return Site.FromDataset(DeepTask.NameSite(number), utils.data.TensorDataset(inputs, targets));
+    }
+
+    private static (Tensor Inputs, Tensor Targets) DrawRows(int seed, int[] classes, int rowsOfEach)
+    {
+        var random = new Random(seed);
+        DeepExample DrawRow(int label) =>
+            new([.. Enumerable.Range(0, Inputs).Select(input => (input == label ? 1 : 0) + random.NextSingle())], [label]);
+        return DeepExample.Stack([.. Enumerable.Repeat(classes, rowsOfEach).SelectMany(all => all).Select(DrawRow)]);
+    }
+
+    private static double FindWorstClass<TNetwork>(RunResult result)
+        where TNetwork : DeepNetwork
+    {
+        using TNetwork network = result.Model.ToModule<TNetwork>();
+        return Enumerable.Range(0, Classes).Min(label =>
+            network.call(DrawRows(99, [label], 100).Inputs).argmax(1).eq(label).to_type(float32).mean().ToDouble());
+    }
+
+    private sealed class Loop<TNetwork> : DeepLoop<TNetwork>
+        where TNetwork : DeepNetwork;
+
+    /// <summary>It runs its layers by forward, which TorchSharp's hooks do not see.</summary>
+    private class Plain : DeepNetwork
+    {
+        public Plain()
+            : base(nameof(Plain))
+        {
+            register_module("body", Body);
+            register_module("head", Head);
+        }
+
+        public Linear Body { get; } = nn.Linear(Inputs, Hidden);
+
+        public Linear Head { get; } = nn.Linear(Hidden, Classes);
+
+        public override Tensor forward(Tensor input) => Head.forward(Body.forward(input).tanh());
+    }
+
+    private sealed class Loud : Plain
+    {
+        public override Tensor forward(Tensor input) => Head.forward(40 * Body.forward(input).tanh());
+    }
+
+    private sealed class FrozenEnd : Plain
+    {
+        private readonly Linear _end = nn.Linear(Classes, Classes);
+
+        public FrozenEnd()
+        {
+            register_module("end", _end);
+            _end.weight.requires_grad = _end.bias!.requires_grad = false;
+        }
+
+        public override Tensor forward(Tensor input) => _end.call(base.forward(input));
+    }
+}
