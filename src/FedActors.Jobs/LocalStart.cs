@@ -10,7 +10,10 @@ internal sealed class LocalStart(Job job, Site[] sites, SettingPlace place, ILog
 
     private readonly MessageSink _messages = LoggedMessages.For(logger);
 
-    public UserFailure Failure { get; init; } = new();
+    // In a comparison of faults, the number of sites that the current case lacks at its start.
+    private int? _comparedLate;
+
+    public UserFailure Failure { get; init; } = new() { SparesRun = place == SettingPlace.Simulate };
 
     public IReadOnlyList<Cue> LeaderCues { get; init; } = [];
 
@@ -48,10 +51,36 @@ internal sealed class LocalStart(Job job, Site[] sites, SettingPlace place, ILog
             throw new InvalidJobException(causes);
         }
 
-        LocalJob local = LocalJob.From(Compose([.. cues.Select(each => each.Cue)]).Job);
-        var policy = new ComparedPolicy(name, job.Settings, local.File, local.Overrides);
-        SettingWarnings.Report(Scenario.Ineffective(local.File, local.Overrides), _messages);
-        DownloadedImages.Require(policy.ReadOptions().Data, local.Overrides.DataDirectory, _messages);
+        return Review(ComposePolicy(name));
+    }
+
+    /// <summary>Checks the job, and returns what a <see cref="FaultComparison"/> needs to prepare each of its cases.</summary>
+    /// <exception cref="InvalidJobException">The job is invalid.</exception>
+    public Func<int, ComparedPolicy> EnterForFaults()
+    {
+        sites = Array.ConvertAll(sites, ChooseContent);
+        Dictionary<int, ComparedPolicy> prepared = [];
+        ComparedPolicy Prepare(int late)
+        {
+            _comparedLate = late;
+            return prepared[late] = prepared.GetValueOrDefault(late) ?? ComposePolicy("the job");
+        }
+
+        FaultComparison.RequireRounds(Prepare(0));
+        Review(Prepare(0));
+        return Prepare;
+    }
+
+    private ComparedPolicy ComposePolicy(string name)
+    {
+        LocalJob local = LocalJob.From(Compose([.. ListCues().Select(each => each.Cue)]).Job);
+        return new ComparedPolicy(name, job.Settings, local.File, local.Overrides);
+    }
+
+    private ComparedPolicy Review(ComparedPolicy policy)
+    {
+        SettingWarnings.Report(Scenario.Ineffective(policy.Path, policy.Overrides), _messages);
+        DownloadedImages.Require(policy.ReadOptions().Data, policy.Overrides.DataDirectory, _messages);
         return policy;
     }
 
@@ -136,7 +165,13 @@ internal sealed class LocalStart(Job job, Site[] sites, SettingPlace place, ILog
             yield return $"{new NamedCue(site.Name, site.Cues[0])}, but only a {nameof(SimulatedFederation)} can do that.";
         }
 
-        if (sites is not [] && CountPresent() == 0)
+        foreach (Site site in sites.Where(site => !IsSimulated && SiteNodes.ListDeviceSettings(site).Any()))
+        {
+            yield return $"{site.Name} has {SiteNodes.ListDeviceSettings(site).First()}, but only a "
+                + $"{nameof(SimulatedFederation)} or a real node can emulate a device.";
+        }
+
+        if (sites is not [] && Array.TrueForAll(sites, JoinsLate))
         {
             yield return "Every site joins late, so the run cannot begin. Let one site be present from the start.";
         }
@@ -180,7 +215,13 @@ internal sealed class LocalStart(Job job, Site[] sites, SettingPlace place, ILog
             : null;
     }
 
-    private int CountPresent() => sites.Count(site => !site.Cues.Any(cue => cue is { Kind: CueKind.Join, IsAtStart: false }));
+    private static bool JoinsLate(Site site) => site.Cues.Any(cue => cue.IsLateJoin);
+
+    private int CountPresent(RehearsedSite[] nodes)
+    {
+        bool IsDown(Site site) => nodes.Any(node => node.Name == site.Name && !node.Machine.IsUpAt(TimeSpan.Zero));
+        return sites.Length - (_comparedLate ?? sites.Count(site => JoinsLate(site) || IsDown(site)));
+    }
 
     private RehearsedSite ReadSite(Site site)
     {
@@ -191,7 +232,7 @@ internal sealed class LocalStart(Job job, Site[] sites, SettingPlace place, ILog
         CallerProgram? caller = job.Network?.CreateProgram(sites, own.Trainer.Threads, Failure, _messages);
         return new RehearsedSite(site.Name, own with { Trainer = own.Trainer with { Caller = caller } }, node.Rules)
         {
-            Noise = site.Noise,
+            Noise = site.Noise, Machine = node.Emulate,
         };
     }
 
@@ -200,7 +241,7 @@ internal sealed class LocalStart(Job job, Site[] sites, SettingPlace place, ILog
         RunJob translated = RunJobs.Translate(job, HasOwnData);
 
         // Events are stated in rounds, as the linear model has them.
-        if (cues is [] && nodes.All(node => AutoPermission.IsGrantedBy(node.Rules)))
+        if (cues is [] && _comparedLate is null && nodes.All(node => AutoPermission.IsGrantedBy(node.Rules)))
         {
             translated = RunJobs.ChooseModel(translated, nodes.Length);
         }
@@ -239,7 +280,7 @@ internal sealed class LocalStart(Job job, Site[] sites, SettingPlace place, ILog
         string[] names = [.. sites.Select(site => site.Name)];
         IEnumerable<string> settings =
             RunDefaults.ChooseForSites(
-                TabularSettings.Reader, plan.Stated, names, Math.Max(1, CountPresent()), quorumMin, usesSiteData: true);
+                TabularSettings.Reader, plan.Stated, names, Math.Max(1, CountPresent(nodes)), quorumMin, usesSiteData: true);
         if (IsSimulated)
         {
             return settings;

@@ -57,18 +57,54 @@ public sealed class SimulatedFederation(params IEnumerable<Site> sites) : IFeder
         return Task.Run(() => Compare(named, seeds, cancellationToken), cancellationToken);
     }
 
-    private JobComparison Compare((string Name, Job Job)[] jobs, int seeds, CancellationToken cancellation)
+    /// <summary>
+    /// Measures what faults cost, as <c>fedactors sweep --faults</c> does. The job trains on the pooled rows, without faults,
+    /// with each fault of this federation alone, and with all of them. If there are none, it gets a straggler, a newcomer, a
+    /// departure and 30 % dropouts in each round.
+    /// </summary>
+    /// <param name="job">A job that trains in rounds, on sites that have test rows. It gives the first random seed.</param>
+    /// <param name="seeds">The number of random seeds with which each case runs.</param>
+    /// <param name="cancellationToken">Stops the comparison.</param>
+    /// <exception cref="InvalidJobException">The job is invalid, or has no score to compare.</exception>
+    /// <exception cref="RunFailedException">The job fails even without faults.</exception>
+    public Task<FaultCosts> CompareFaultsAsync(
+        Job job, int seeds = PolicyComparison.SeedsUsual, CancellationToken cancellationToken = default)
+    {
+        ArgumentNullException.ThrowIfNull(job);
+        ArgumentOutOfRangeException.ThrowIfLessThan(seeds, 1);
+        var failure = new UserFailure { SparesRun = true };
+        FaultCosts CompareFaults(CancellationToken stop)
+        {
+            FaultReport report = new FaultComparison(Prepare(job, failure).EnterForFaults(), stop) { Seeds = seeds }.Run();
+            IEnumerable<string> exceptions = failure.ListFindings().Select(finding => $"warning: {finding.Message}");
+            return new FaultCosts(report with { Notes = [.. report.Notes, .. exceptions] });
+        }
+
+        return Task.Run(() => Perform(failure, CompareFaults, cancellationToken), cancellationToken);
+    }
+
+    /// <summary>Performs a comparison, which a failure of the user's code stops too.</summary>
+    private static T Perform<T>(UserFailure failure, Func<CancellationToken, T> compare, CancellationToken cancellation)
     {
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
-        var failure = new UserFailure { Stop = stop.Cancel };
+        failure.Stop = stop.Cancel;
         using CancellationTokenRegistration reading = cancellation.Register(failure.Reading.Cancel);
-        ComparedPolicy Enter(string name, Job job) =>
-            new LocalStart(job, _sites, SettingPlace.Simulate, Logger) { LeaderCues = LeaderCues, Failure = failure }.Enter(name);
-        return failure.Translate(() =>
+        return failure.Translate(() => compare(stop.Token));
+    }
+
+    private LocalStart Prepare(Job job, UserFailure failure) =>
+        new(job, _sites, SettingPlace.Simulate, Logger) { LeaderCues = LeaderCues, Failure = failure };
+
+    private JobComparison Compare((string Name, Job Job)[] jobs, int seeds, CancellationToken cancellation)
+    {
+        var failure = new UserFailure();
+        JobComparison CompareJobs(CancellationToken stop)
         {
-            ComparedPolicy[] policies = Array.ConvertAll(jobs, each => Enter(each.Name, each.Job));
-            return new JobComparison(new PolicyComparison(policies, stop.Token) { Seeds = seeds }.Run());
-        });
+            ComparedPolicy[] policies = Array.ConvertAll(jobs, each => Prepare(each.Job, failure).Enter(each.Name));
+            return new JobComparison(new PolicyComparison(policies, stop) { Seeds = seeds }.Run());
+        }
+
+        return Perform(failure, CompareJobs, cancellation);
     }
 
     private SimulatedFederation Add(Cue cue) => new(_sites) { Logger = Logger, LeaderCues = [.. LeaderCues, cue] };

@@ -48,11 +48,7 @@ internal static class NodeProgram
             setup.Log.Event(LogLevel.Information, "emulation", "node.emulate slows this node down on purpose");
         }
 
-        await using ServiceProvider services = new ServiceCollection()
-            .AddNode(setup)
-            .AddSingleton<ISiteModule, TableModule>()
-            .BuildServiceProvider();
-        return await services.GetRequiredService<NodeService>().RunAsync();
+        return await (setup.Options.Emulate.IsAlwaysUp ? ServeAsync(setup) : new EmulatedOutages(setup, ServeAsync).RunAsync());
     }
 
     /// <param name="hasTrainer">
@@ -65,6 +61,15 @@ internal static class NodeProgram
             file, settings, "source = csv, csv { file = \"patients.csv\", label = outcome }", isForNode: true);
         var origin = new NodeOrigin(Load(), Load, root => TabularSettings.Reader.ReadNode(root, hasTrainer, installed));
         return origin.Read(origin.First) with { Origin = origin };
+    }
+
+    private static async Task<HostExit> ServeAsync(NodeSetup setup)
+    {
+        await using ServiceProvider services = new ServiceCollection()
+            .AddNode(setup)
+            .AddSingleton<ISiteModule, TableModule>()
+            .BuildServiceProvider();
+        return await services.GetRequiredService<NodeService>().RunAsync();
     }
 
     private static HostExit Run(string[] arguments)

@@ -35,7 +35,7 @@ public sealed class FleetCommandTests : IDisposable
         IReadOnlyList<FleetSite> sites =
             FleetReader.Read(ConfigurationLoader.Load(path: null, [$"fleet.file=\"{_directory["fleet.csv"]}\""]));
 
-        Assert.Equal([40, 40, 40, 40, 40], sites.Select(site => site.Outages.Count));
+        Assert.Equal([40, 40, 40, 40, 40], sites.Select(site => site.Machine.Outages.Count));
     }
 
     [Theory]

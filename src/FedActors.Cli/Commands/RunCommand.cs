@@ -31,7 +31,8 @@ internal static class RunCommand
             Options.TensorBoard, siteModels,
         }.Does(parsed =>
         {
-            (string path, ScenarioOverrides overrides) = FolderRehearsal.Open(parsed.GetValue(file)!, changes.Of(parsed));
+            (string path, ScenarioOverrides overrides) =
+                FolderRehearsal.Open(parsed.GetValue(file)!, changes.Of(parsed), RehearsalKind.InProcess);
             var options = new InProcessOptions
             {
                 OutputDirectory = parsed.GetValue(output),

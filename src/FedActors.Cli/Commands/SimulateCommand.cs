@@ -47,7 +47,8 @@ internal static class SimulateCommand
                 throw new UsageException($"{idle.Name} applies only with --live, because virtual time needs no port.");
             }
 
-            (string path, ScenarioOverrides overrides) = FolderRehearsal.Open(parsed.GetValue(file)!, changes.Of(parsed), isLive);
+            (string path, ScenarioOverrides overrides) = FolderRehearsal.Open(
+                parsed.GetValue(file)!, changes.Of(parsed), isLive ? RehearsalKind.Live : RehearsalKind.Simulated);
             try
             {
                 // Real processes play a file only in rounds.

@@ -27,10 +27,11 @@ internal static class SweepCommand
             "fedactors sweep hocon/scenarios/quickstart.conf --try training.learning-rate=0.001..1:log --search halving --trials 27 --report runs/rates",
             "fedactors sweep hocon/scenarios/fleet.conf --policy auto --policy wait --policy run.deadline=3s --report runs/policies",
             "fedactors sweep study --fleet measured.conf --policy fedavg --policy fedprox --policy fedbuff --report runs/own",
+            "fedactors sweep study --faults --report runs/faults",
             "fedactors sweep second.conf --try training.learning-rate=0.01,0.1 --kit kits/olga")
         {
-            file, tries, search, trials, by, PolicySession.Policies, PolicySession.Seeds, PolicySession.Target,
-            PolicySession.Fleet, changes.Chosen, kit, Options.Json, Options.Report, Options.TensorBoard,
+            file, tries, search, trials, by, PolicySession.Policies, PolicySession.Faults, PolicySession.Seeds,
+            PolicySession.Target, PolicySession.Fleet, changes.Chosen, kit, Options.Json, Options.Report, Options.TensorBoard,
         }.Does(parsed =>
         {
             string argument = parsed.GetValue(file)!;
@@ -39,26 +40,33 @@ internal static class SweepCommand
                 .SkipWhile(word => word != argument).Skip(1);
             (string[] policies, string[] tried) = (parsed.GetValue(PolicySession.Policies) ?? [], parsed.GetValue(tries) ?? []);
             (int? seeds, string? target) = (parsed.GetValue(PolicySession.Seeds), parsed.GetValue(PolicySession.Target));
-            if (policies.Length + tried.Length == 0)
+            bool comparesFaults = parsed.GetValue(PolicySession.Faults);
+            if (comparesFaults && (policies.Length + tried.Length > 0 || target is not null))
             {
-                throw new UsageException("--try is required, or --policy to compare policies.");
+                throw new UsageException("--faults compares one run with itself. Remove --policy, --try and --target, and change "
+                    + "the run with --set.");
+            }
+
+            if (!comparesFaults && policies.Length + tried.Length == 0)
+            {
+                throw new UsageException("--try is required, or --policy to compare policies, or --faults.");
             }
 
             string? fleet = parsed.GetValue(PolicySession.Fleet);
-            if (policies.Length > 0 || seeds is not null || target is not null || fleet is not null)
+            if (comparesFaults || policies.Length > 0 || seeds is not null || target is not null || fleet is not null)
             {
                 if (((Option[])[search, trials, by, kit, Options.TensorBoard]).FirstOrDefault(
                     option => parsed.GetResult(option) is { Implicit: false }) is { } idle)
                 {
-                    throw new UsageException(
-                        $"{idle.Name} does not apply to a comparison of policies, which runs in virtual time. Remove it.");
+                    throw new UsageException($"{idle.Name} does not apply to a comparison of "
+                        + $"{(comparesFaults ? "faults" : "policies")}, which runs in virtual time. Remove it.");
                 }
 
                 (string compared, overrides) = FolderRehearsal.Open(argument, overrides);
                 string[] machines = fleet is null ? [] : PolicySession.ReadFleet(fleet);
                 overrides = overrides with { Settings = [.. machines, .. overrides.Settings] };
-                return new PolicySession(parsed, compared, overrides, CommandText.Of(["sweep", argument, .. rest]))
-                    .Execute(policies, tried, seeds, target);
+                var comparison = new PolicySession(parsed, compared, overrides, CommandText.Of(["sweep", argument, .. rest]));
+                return comparesFaults ? comparison.CompareFaults(seeds) : comparison.Execute(policies, tried, seeds, target);
             }
 
             string path = ConfigurationFile.Require(argument);

@@ -82,6 +82,10 @@ internal sealed record LivePlan(ClusterOptions Cluster, IReadOnlyList<string> Si
             $"node.emulate.upload={Math.Clamp(device.UploadBytesPerSecond, 1, 1e12):0}",
             $"node.emulate.download={Math.Clamp(device.DownloadBytesPerSecond, 1, 1e12):0}",
             $"node.emulate.slowdowns=[{string.Join(',', slowdowns.Select(period => $"\"{period}\""))}]",
+            .. device.Profile?.Memory is { } memory ? [$"node.emulate.memory={memory}"] : (string[])[],
+
+            // The timetable kills and starts the process instead.
+            "node.emulate.joins=0s", "node.emulate.outages=[]",
         ];
     }
 
@@ -90,7 +94,7 @@ internal sealed record LivePlan(ClusterOptions Cluster, IReadOnlyList<string> Si
     {
         foreach ((int number, string name) in Sites.Index())
         {
-            FleetSite site = Cluster.Devices.Sites.GetValueOrDefault(number) ?? new();
+            MachineProfile site = Cluster.Devices.Sites.GetValueOrDefault(number)?.Machine ?? new();
             foreach (Period period in (Period[])[new(default, site.Joins), new(default, JoinOf(number)), .. site.Outages])
             {
                 yield return new Downtime(name, period);

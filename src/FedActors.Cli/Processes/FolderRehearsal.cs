@@ -3,7 +3,7 @@ using FedActors.Hocon.Values;
 namespace FedActors.Cli.Processes;
 
 /// <summary>Reads the sites of a folder from <c>init</c>, for <c>run</c> and <c>simulate</c>.</summary>
-internal sealed class FolderRehearsal(LocalFederation federation)
+internal sealed class FolderRehearsal(LocalFederation federation, RehearsalKind kind)
 {
     // The settings of a node that every rehearsal applies, or that only connect its process.
     private static readonly string[] Applied =
@@ -19,18 +19,17 @@ internal sealed class FolderRehearsal(LocalFederation federation)
     ];
 
     /// <summary>Returns the run file that a command's argument names, and adds the sites if it names a folder.</summary>
-    /// <param name="isLive">Whether real nodes will run, which apply all of their settings.</param>
     public static (string Path, ScenarioOverrides Overrides) Open(
-        string argument, ScenarioOverrides overrides, bool isLive = false)
+        string argument, ScenarioOverrides overrides, RehearsalKind kind = RehearsalKind.Simulated)
     {
         var federation = new LocalFederation(argument);
         return File.Exists(federation.SeedFile)
-            ? (ConfigurationFile.Require(federation.RunFile), new FolderRehearsal(federation).AddSites(overrides, isLive))
+            ? (ConfigurationFile.Require(federation.RunFile), new FolderRehearsal(federation, kind).AddSites(overrides))
             : (ConfigurationFile.Require(argument), overrides);
     }
 
     /// <summary>Adds the sites that take part in the folder's run, and says what a rehearsal of it cannot show.</summary>
-    private ScenarioOverrides AddSites(ScenarioOverrides overrides, bool isLive)
+    private ScenarioOverrides AddSites(ScenarioOverrides overrides)
     {
         if (overrides.Settings.Any(setting => setting.Split('=')[0].Trim() == "data.centres"))
         {
@@ -49,7 +48,7 @@ internal sealed class FolderRehearsal(LocalFederation federation)
         (string Name, ConfigSection Root)[] nodes =
             [.. ListSites(run).Select(name => (name, ConfigurationLoader.Load(federation.NodeFileOf(name), [])))];
         RehearsedSite[] sites = [.. nodes.Select(node => ReadSite(node.Name, node.Root, run))];
-        if (!isLive)
+        if (kind != RehearsalKind.Live)
         {
             Terminal.Errors.Note(SiteKits.Limits);
         }
@@ -58,7 +57,7 @@ internal sealed class FolderRehearsal(LocalFederation federation)
             from node in nodes
             let settings = ListUnapplied(node.Root.Value, "").Where(setting => !IsReviewed(setting, run))
                 .Order(StringComparer.Ordinal).ToArray()
-            where settings.Length > 0 && !isLive
+            where settings.Length > 0 && kind != RehearsalKind.Live
             group (node.Name, Settings: settings) by string.Join(' ', settings) into alike
             select new Finding.SettingsNotSimulated([.. alike.Select(site => site.Name)], alike.First().Settings).Describe());
         return overrides with { Folder = federation.Root, Sites = sites, Rehearse = TrainingRehearsal.CreateTask };
@@ -110,15 +109,26 @@ internal sealed class FolderRehearsal(LocalFederation federation)
                 + (set is null ? "its data section." : $"node.data-sets.{set}."));
         }
 
-        return new RehearsedSite(name, node.Federation, node.Rules) { Kit = kit };
+        return new RehearsedSite(name, node.Federation, node.Rules) { Kit = kit, Machine = kit.Emulate };
     }
 
     private IEnumerable<string> ListUnapplied(HoconObject section, string prefix) => section.Fields.SelectMany(entry =>
         entry.Value.Value switch
         {
             _ when Applied.Contains(prefix + entry.Key) => [],
+            _ when kind == RehearsalKind.Simulated && prefix + entry.Key == "node.emulate" => [],
             HoconObject inner => ListUnapplied(inner, $"{prefix}{entry.Key}."),
             _ when Path.GetFullPath(entry.Value.KeyOrigin.File) == Path.GetFullPath(federation.RunFile) => [],
             _ => [prefix + entry.Key],
         });
+}
+
+internal enum RehearsalKind
+{
+    /// <summary>In real time, without the sites' devices.</summary>
+    InProcess,
+    Simulated,
+
+    /// <summary>On real nodes, which apply all of their settings.</summary>
+    Live,
 }

@@ -4,7 +4,7 @@ using System.Text.Json.Nodes;
 
 namespace FedActors.Cli.Running;
 
-/// <summary>The part of <c>fedactors sweep</c> that compares policies by time, over several random seeds.</summary>
+/// <summary>The part of <c>fedactors sweep</c> that compares policies or faults, over several random seeds.</summary>
 internal sealed class PolicySession(ParseResult parsed, string path, ScenarioOverrides overrides, string command)
     : Session(parsed)
 {
@@ -22,8 +22,12 @@ internal sealed class PolicySession(ParseResult parsed, string path, ScenarioOve
         + "or changes to the file such as 'run.deadline=3s run.late=carry'. Prefix NAME: to label it. The first one is the "
         + "baseline. With --rounds, each policy gets that many rounds instead.");
 
+    public static Option<bool> Faults { get; } = Options.Flag("--faults",
+        "Show what faults cost: compare pooled training with the run without faults, with each fault, and with all of them. A "
+        + "run that states no faults gets a straggler, a newcomer, a departure and 30 % dropouts in each round.");
+
     public static Option<int?> Seeds { get; } = Options.Count("--seeds",
-        "Compare the policies, or the combinations of --try, over this many random seeds. "
+        "Compare the policies, the faults, or the combinations of --try, over this many random seeds. "
         + $"Default: {PolicyComparison.SeedsUsual}.");
 
     public static Option<string?> Fleet { get; } = Options.Text("--fleet", "FILE",
@@ -84,6 +88,25 @@ internal sealed class PolicySession(ParseResult parsed, string path, ScenarioOve
         return report.Policies.All(policy => policy.Runs.All(run => run.Failure is not null)) ? ExitCode.Failed : ExitCode.Done;
     });
 
+    public int CompareFaults(int? seeds) => Interruptible(stop =>
+    {
+        stop.SayGoodbye = () => Console.Error.WriteLine($"fedactors: stopped. To repeat the comparison: {command}");
+        if (seeds > Sweep.TrialsMax)
+        {
+            throw new UsageException($"a comparison has at most {Sweep.TrialsMax} random seeds; lower --seeds.");
+        }
+
+        var job = new ComparedPolicy(path, [], path, overrides);
+        FaultComparison.RequireRounds(job);
+        SettingWarnings.Report(Scenario.Ineffective(path, overrides), Terminal.Errors);
+        DownloadedImages.Require(job.ReadOptions().Data, overrides.DataDirectory, Terminal.Errors);
+        Print(new FaultComparison(_ => job, stop.Token)
+        {
+            Seeds = seeds ?? PolicyComparison.SeedsUsual, Done = Progress, Advanced = Reassure,
+        }.Run());
+        return ExitCode.Done;
+    });
+
     private (string Name, IReadOnlyList<string> Settings)[] Combine(string[] named, string[] tries)
     {
         IReadOnlyList<Trial> grid = SweepPlan.Of(path, overrides, tries, SweepPlan.Grid, trials: null, by: null).Sweep.Trials;
@@ -132,7 +155,7 @@ internal sealed class PolicySession(ParseResult parsed, string path, ScenarioOve
     {
         _quiet.Restart();
         Say($"random seed {run.Seed}  {run.By.Name()} "
-            + $"{SweepReport.Show(run.By, run.Score),7} after {Figures.Seconds(run.Seconds),8}  {policy}");
+            + $"{SweepReport.Show(run.By, run.Exported?.Score ?? run.Score),7} after {Figures.Seconds(run.Seconds),8}  {policy}");
     }
 
     /// <summary>Says how far a long run has come.</summary>
@@ -149,7 +172,7 @@ internal sealed class PolicySession(ParseResult parsed, string path, ScenarioOve
         _quiet.Restart();
     }
 
-    private void Print(PolicyReport report)
+    private void Print(IComparisonReport report)
     {
         if (WantsJson)
         {

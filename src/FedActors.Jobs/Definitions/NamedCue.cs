@@ -28,18 +28,8 @@ internal sealed record NamedCue(string Subject, Cue Cue)
 
     public bool IsReached(int rounds, TimeSpan elapsed) => Cue.Round is { } round ? round <= rounds : Cue.At <= elapsed;
 
-    public override string ToString()
-    {
-        string verb = Cue.Kind switch
-        {
-            CueKind.Join => "joins",
-            CueKind.DropOut => "drops out",
-            CueKind.Return => "returns",
-            CueKind.SlowDown => "slows down",
-            _ => "dies",
-        };
-        return Cue.Round is { } round ? $"{Subject} {verb} in round {round}" : $"{Subject} {verb} at {Cue.At.TotalSeconds} s";
-    }
+    public override string ToString() =>
+        Cue.Round is { } round ? $"{Subject} {Cue.Verb} in round {round}" : $"{Subject} {Cue.Verb} at {Cue.At.TotalSeconds} s";
 
     /// <summary>A round and a time cannot be compared in advance.</summary>
     private static bool Follows(Cue cue, Cue earlier) => (cue.Round, earlier.Round) switch

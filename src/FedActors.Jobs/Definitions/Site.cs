@@ -43,7 +43,10 @@ public sealed record Site
     /// <example><c>Site.FromLoadData("north").With("trainer.settings.folder", "scans/north")</c></example>
     public static Site FromLoadData(string name) => new(name, new SiteContent.Loaded());
 
-    /// <summary>Returns the site with a setting of its node's data or policy, such as <c>data.csv.group</c>.</summary>
+    /// <summary>
+    /// Returns the site with a setting of its node's data or policy, such as <c>data.csv.group</c>. In simulation,
+    /// <c>node.emulate</c> describes its device, as in <c>With("node.emulate.memory", "200MB")</c>.
+    /// </summary>
     /// <inheritdoc cref="Job.With"/>
     public Site With(string name, object? value) => this with { Settings = Settings.Add(SettingText.Format(name, value)) };
 

@@ -3,6 +3,8 @@ namespace FedActors.Jobs;
 /// <summary>Gives a local or simulated site the settings that its node would have in a kit from <c>fedactors init</c>.</summary>
 internal static class SiteNodes
 {
+    private const string Device = "node.emulate";
+
     // No connection is made, but a node's settings need an address.
     private static readonly string[] Usual =
     [
@@ -18,13 +20,17 @@ internal static class SiteNodes
     public static IReadOnlyList<string> ProgramSource { get; } =
         ["source=sql", "sql.driver=host", "sql.query=\"(the program's rows)\""];
 
+    /// <summary>Returns the names of the settings that describe the site's device.</summary>
+    public static IEnumerable<string> ListDeviceSettings(Site site) =>
+        site.Settings.Select(SettingText.ReadName).Where(name => name.StartsWith(Device, StringComparison.Ordinal));
+
     public static IEnumerable<string> Validate(Site site) =>
-        from name in site.Settings.Select(SettingText.ReadName)
+        from name in site.Settings.Select(SettingText.ReadName).Except(ListDeviceSettings(site))
         where !AppliedPrefixes.Any(prefix => name.StartsWith(prefix, StringComparison.Ordinal))
         where !(site.Content is SiteContent.Loaded && name.StartsWith("trainer.settings", StringComparison.Ordinal))
         select $"{site.Name}: {name} has no effect outside a cluster. A site here takes data.*, trainer.batch-max, and "
             + "cell-min, cell-min-scope, cohort-min and permissions of node.policy. For LoadData, it also takes "
-            + "trainer.settings.";
+            + $"trainer.settings, and in a simulation {Device}.";
 
     /// <exception cref="HoconException">A setting of the site is invalid.</exception>
     public static NodeOptions Read(Site site, Job job, UserFailure failure, Action<string> warn)

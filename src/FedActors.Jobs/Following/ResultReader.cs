@@ -6,7 +6,7 @@ namespace FedActors.Jobs;
 internal sealed class ResultReader(RunHandle handle, Round[] rounds, IReadOnlyList<NamedCue> cues, CancellationToken cancellation)
 {
     /// <exception cref="RunFailedException">The run has no result.</exception>
-    public RunResult Read(Runs.Runners.RunResult ended)
+    public RunResult Read(Runs.Runners.RunResult ended, params IEnumerable<RunFinding> onOwnCode)
     {
         Evidence found = ended switch
         {
@@ -35,7 +35,7 @@ internal sealed class ResultReader(RunHandle handle, Round[] rounds, IReadOnlyLi
         return new RunResult(ended.Run, ending, [.. rounds.Select(round => round.Correct(account))], model, whyNone)
         {
             Scores = new ScoreTable(scores, MissingScores.Explain(found.Summary, hasAnalyses: found.Analyses.Count > 0)),
-            Findings = [.. listed, .. missing, .. FindUnreachedCues(found)],
+            Findings = [.. listed, .. onOwnCode, .. missing, .. FindUnreachedCues(found)],
             Sites = [.. DescribeSites(found)],
             Analyses = found.Analyses,
             SiteModels = SiteReview.FindModels(handle),

@@ -80,7 +80,7 @@ public sealed class Run : IAsyncDisposable
             {
                 Runs.Runners.RunResult ended = handle.Wait(row => _rounds.Add(new Round(row)), _disposal.Token);
                 _disposal.Token.ThrowIfCancellationRequested();
-                return new ResultReader(handle, _rounds.ToArray(), cues, _disposal.Token).Read(ended);
+                return new ResultReader(handle, _rounds.ToArray(), cues, _disposal.Token).Read(ended, failure.ListFindings());
             });
         }
         finally

@@ -28,6 +28,16 @@ internal sealed class SessionTraining
         _task.Processes?.Progressed = far => run.Log.Event(LogLevel.Information, "training", far);
         _task.Processes?.Troubled = why => run.Log.Event(LogLevel.Warning, "trainer-trouble", why, ("reason", why));
         bool needsSlot = plan.Work is SessionWork.Training;
+        if (plan.Options.Federation.Model.IsOfTorchSharp)
+        {
+            _task.Processes?.Limits.FindMemory = _ => machine.Memory;
+        }
+        else if (needsSlot && machine.Memory is not null)
+        {
+            const string Text = "node.emulate.memory has no effect on this run, because its model is no TorchSharp network";
+            run.Log.Event(LogLevel.Warning, "emulation", Text);
+        }
+
         ITrainer own = needsSlot && machine.CanSlow ? new EmulatedTrainer(_task.Trainer, machine, node.Time) : _task.Trainer;
         bool isAdapted = plan.Options.Federation.Model.IsAdapted;
         bool needsWeight = isAdapted && !plan.Options.Federation.Run.HasEqualWeights;

@@ -15,7 +15,7 @@ internal sealed class EmulatedTrainer(ITrainer trainer, MachineProfile machine, 
 
     public TrainingOutcome Train(TrainingTask task, ReadOnlySpan<float> model, Span<float> update, CancellationToken cancellation)
     {
-        if (machine.IsEmpty)
+        if (!machine.IsSlowed)
         {
             return trainer.Train(task, model, update, cancellation);
         }

@@ -40,7 +40,11 @@ internal sealed class TorchNetwork : CallerNetwork
             Warned = messages.Warn,
             OwnsProcess = false,
         };
-        return new CallerProgram(Create, () => new TorchTurn(threads), error => failure.Report(FindCause(error)));
+        return new CallerProgram(Create, () => new TorchTurn(threads), error => failure.Report(FindCause(error)))
+        {
+            TaskFailed = (site, error) =>
+                failure.ReportTask(sites.ElementAtOrDefault(site)?.Name ?? TrainerProcesses.NameSite(site), FindCause(error)),
+        };
     }
 
     /// <summary>Removes the wrappers with which the trainer words an error for a parent process.</summary>

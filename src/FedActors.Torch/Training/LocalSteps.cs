@@ -99,6 +99,7 @@ internal sealed class LocalSteps(Network network, NetworkTensors tensors, IExamp
         for (int start = 0; start + RowsMin <= rows.Length; start += chunk)
         {
             using DisposeScope scope = NewDisposeScope();
+            DeviceMemory.BeginBatch();
             (Tensor objective, double loss) = Forward(rows[start..Math.Min(rows.Length, start + chunk)], rows.Length);
             objective.backward();
             sum += loss;

@@ -62,6 +62,7 @@ internal abstract class LoopTask(Network network, IExamples examples) : SiteTask
         {
             using (NewDisposeScope())
             {
+                DeviceMemory.BeginBatch();
                 TBatch batch = load(source);
                 _rows = BatchRows.Count(batch, _read, BatchSize);
                 _provided = new(_provided.Likely + _rows.Likely, _provided.IfTimeMajor + _rows.IfTimeMajor);

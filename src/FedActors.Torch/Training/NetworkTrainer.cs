@@ -114,12 +114,13 @@ internal sealed partial class NetworkTrainer(NetworkSource source, string device
     public TrainerMessage.Trained Train(
         TrainerMessage.Train task, float[] model, float[] anchor, float[]? correction, Span<float> result, TrainerTurn turn)
     {
-        IExamples examples = task.Set > 0 ? _sets[task.Set] : _sites[task.Centre].Train;
+        IExamples examples = task.Set > 0 ? _sets[task.Set] : SiteOf(task.Centre).Train;
         if (task.HeldOut is { } heldOut)
         {
             examples = new SelectedExamples(examples, [.. Enumerable.Range(0, examples.Count).Except(heldOut)]);
         }
 
+        using var memory = DeviceMemory.Enforce(task, Network, Tensors);
         if (Network.Loop is { } loop)
         {
             CustomTraining.Require(loop, task);
@@ -278,8 +279,10 @@ internal sealed partial class NetworkTrainer(NetworkSource source, string device
 
     private Tensor OnDevice(float[] vector) => HostMemory.TensorOf(vector, vector.Length).to(Network.Device);
 
-    /// <summary>A node loads only its own site's data.</summary>
-    private OwnExamples SiteOf(int centre) => _sites.GetValueOrDefault(centre) ?? _sites.Values.Single();
+    /// <summary>A negative index stands for all sites. A node loads only its own site's data.</summary>
+    private OwnExamples SiteOf(int centre) => centre < 0 && _sites.Count > 1
+        ? new OwnExamples(new PooledExamples([.. _sites.Values.Select(site => site.Train)]), Test: null)
+        : _sites.GetValueOrDefault(centre) ?? _sites.Values.Single();
 
     /// <summary>Returns null if only the initial model is needed, because this machine may have no data.</summary>
     private IExamples? LoadSites(TrainerMessage.Start start, NetworkContext context)

@@ -114,8 +114,8 @@ internal static class NodeSettings
             "The maximum number of update receipts kept in the state directory, one file each. The oldest is deleted first. 0 "
             + "keeps none.")
         .Section("emulate", MachineSettings.Section, o => o.Emulate,
-            "Slows this node down, to rehearse stragglers. Periods count from the node's first task in a run. Only the node's "
-            + "own configuration can set this.")
+            "Makes this node behave like a weaker device, with the settings of a site in a fleet. Slowdowns count from the "
+            + "node's first task in a run, and joins and outages from its start. Only the node's own configuration can set this.")
         .With(added, o => o, (_, v) => v)
         .Section("log", HostSettings.Log, o => o.Log);
 }

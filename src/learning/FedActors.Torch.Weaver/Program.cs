@@ -11,6 +11,7 @@ using ModuleDefinition module = ModuleDefinition.ReadModule(from);
 GroupNormDefaults.Initialise(module);
 LoaderCall.Insert(module);
 DisposedTensors.ThrowTyped(module);
+TensorObserver.Insert(module);
 int changed = HandleOwners.KeepAlive(module);
 Directory.CreateDirectory(Path.GetDirectoryName(Path.GetFullPath(to))!);
 module.Write(to);

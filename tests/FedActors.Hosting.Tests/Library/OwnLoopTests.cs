@@ -203,8 +203,11 @@ public sealed class OwnLoopTests : LibraryTest
     [InlineData(true)]
     public async Task An_exception_of_the_loop_reaches_the_caller_with_its_stack(bool isSimulated)
     {
+        // A simulated run would go on without the site, if it could.
+        Job job = isSimulated ? Job.Train<FailsAtSouth>().With("run.uploads-min", 3) : Job.Train<FailsAtSouth>();
+
         var error = await Assert.ThrowsAsync<TimeZoneNotFoundException>(
-            () => Create(isSimulated, Patient.DrawSites()).RunAsync(Job.Train<FailsAtSouth>(), Cancellation));
+            () => Create(isSimulated, Patient.DrawSites()).RunAsync(job, Cancellation));
 
         Assert.Contains("FailsAtSouth.Train", error.StackTrace);
     }

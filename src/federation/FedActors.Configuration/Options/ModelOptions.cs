@@ -96,6 +96,9 @@ internal sealed record ModelOptions
     /// <summary>Whether a separate process trains the model.</summary>
     public bool IsOfProcess => IsBuiltInNetwork || IsKnownToSites;
 
+    /// <summary>Whether FedActors' own trainer runs the model with TorchSharp.</summary>
+    public bool IsOfTorchSharp => IsOfProcess && !IsOfScript;
+
     /// <summary>Whether the model is a built-in network that libtorch trains.</summary>
     public bool IsBuiltInNetwork => Kind is ModelKind.Cnn or ModelKind.Resnet18 or ModelKind.Lstm;
 

@@ -4,6 +4,9 @@ namespace FedActors.Configuration.Options;
 /// <param name="Own">The settings of the site's node, with the data set that the run asks for.</param>
 internal sealed record RehearsedSite(string Name, FederationOptions Own, DataSetRules Rules)
 {
+    /// <summary>The device that the site's node emulates.</summary>
+    public MachineProfile Machine { get; init; } = new();
+
     /// <summary>Replaces the system's randomness in a private study. Only tests set it, so that they can repeat a run.</summary>
     public ISecretRandomness? Noise { get; init; }
 

@@ -3,7 +3,7 @@ using static FedActors.Configuration.Reading.SettingType;
 
 namespace FedActors.Configuration.Sections;
 
-/// <summary>The settings that a site in <c>fleet.sites</c> shares with <c>node.emulate</c>.</summary>
+/// <summary>The settings of a device: of a site in a fleet, and of <c>node.emulate</c> in a node's file or in C#.</summary>
 internal static partial class MachineSettings
 {
     /// <summary>A time that needs a unit, because a bare number could mean seconds or milliseconds.</summary>
@@ -21,10 +21,19 @@ internal static partial class MachineSettings
         .Set("download", Size(1, 1L << 40).OrNull(1 << 20), o => o.Download, "The bytes downloaded per second.")
         .Set("overhead", Time.OrNull(TimeSpan.FromSeconds(1)), o => o.Overhead,
             "The time that a task takes before its first step.")
+        .Set("memory", Size(1, 1L << 50).OrNull(1 << 30), o => o.Memory,
+            "The bytes for a TorchSharp network's weights, gradients, optimiser and activations, for example 200MB. If a "
+            + "training step needs more, the site halves its batch.")
         .Set("slowdowns", Periods(hasFactor: true), o => o.Slowdowns,
-            "Periods in which training is slower by a factor, for example [\"30s..60s x10\"]. \"0s.. x10\" never ends.");
+            "Periods in which training is slower by a factor, for example [\"30s..60s x10\"]. \"0s.. x10\" never ends.")
+        .Set("joins", Time, o => o.Joins, "When the site first connects.")
+        .Set("outages", Periods(hasFactor: false), o => o.Outages,
+            "Periods in which the site's node is down, for example [\"20s..30s\"]. \"20s..\" never ends.")
+        .Then((section, o) => o.Outages is [var first, ..] && first.From < o.Joins
+            ? throw section.Error("outages", $"{first} begins before the site joins; remove the outage, or change joins.")
+            : o);
 
-    public static SettingType<IReadOnlyList<Period>> Periods(bool hasFactor) => new(
+    private static SettingType<IReadOnlyList<Period>> Periods(bool hasFactor) => new(
         "list of periods", (section, name, _) => Read(section, name, hasFactor),
         periods => Texts.Json([.. periods.Select(period => $"{period}")]),
         periods => Texts.Text([.. periods.Select(period => $"{period}")]));

@@ -17,6 +17,9 @@ internal sealed record UnscoredRun(
     /// <summary>What a cluster would do differently from the simulation.</summary>
     public IReadOnlyList<Finding> Differences { get; init; } = [];
 
+    /// <inheritdoc cref="ParticipationReport.Failures"/>
+    public IReadOnlyDictionary<string, NodeFailure>? Failures { get; init; }
+
     public ContributionMeter? Contributions { get; init; }
 
     public PersonalModels? Personal
@@ -33,7 +36,10 @@ internal sealed record UnscoredRun(
     public UnscoredRun WithShares(FleetEstimate fleet, Func<int, string?>? nameOf = null) => this with
     {
         NameOf = nameOf,
-        Shares = new(fleet with { Dimension = Task.Shape.Dimension }, Run, site => FindName(nameOf, site) ?? $"site {site}"),
+        Shares = new(fleet with { Dimension = Task.Shape.Dimension }, Run, site => FindName(nameOf, site) ?? $"site {site}")
+        {
+            Failures = Failures,
+        },
     };
 
     /// <summary>Returns the summary with the model's scores on the pooled test examples and at each site.</summary>

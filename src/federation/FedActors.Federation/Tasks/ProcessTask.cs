@@ -79,7 +79,10 @@ internal static class ProcessTask
             }
 
             processes.WatchFiles(examples?.Train ?? []);
-            var centres = new ProcessSites(processes, examples, secrets) { IsInTimeOrder = options.Data.IsInTimeOrder };
+            var centres = new ProcessSites(processes, examples, secrets)
+            {
+                IsInTimeOrder = options.Data.IsInTimeOrder, PoolsOwnExamples = options.Model.IsOfTorchSharp,
+            };
             return FederatedTask.Of(options, centres, first) with
             {
                 Evaluator = centres.Pooled(first.Dimension),
@@ -317,6 +320,9 @@ internal sealed class ProcessSites(TrainerProcesses processes, SiteExamples? exa
 
     public bool IsInTimeOrder { get; init; }
 
+    /// <summary>Whether the trainer can train on all the examples that it has loaded at once.</summary>
+    public bool PoolsOwnExamples { get; init; }
+
     /// <summary>Returns an evaluator for the pooled test examples, or null if there are none.</summary>
     public IEvaluator? Pooled(int length) => On(-1, examples?.Test, isTraining: false) is { } evaluator ? new ModelPartEvaluator(evaluator, length) : null;
 
@@ -332,11 +338,19 @@ internal sealed class ProcessSites(TrainerProcesses processes, SiteExamples? exa
 
     public ITrainer TrainerOf(ClientId client) => _trainers.GetOrAdd(client.Value, site => examples is null
         ? new DatasetTrainer(processes, site, secrets)
-        : new AutomaticTrainer(
-            processes.Shape, examples.Train[site], examples.Groups?[site], IsInTimeOrder,
-            set => new ProcessTrainer(processes, site, set, secrets),
-            set => new ProcessEvaluator(processes, site, set) { WantsOnlyLoss = true },
-            (set, model) => new ProcessEvaluator(processes, site, set).MeasureStatistics(model)));
+        : CreateTrainer(site, examples.Train[site], examples.Groups?[site]));
+
+    public ITrainer? CreatePooledTrainer()
+    {
+        if (examples is null)
+        {
+            return PoolsOwnExamples ? new DatasetTrainer(processes, TrainerProcesses.AllSites, secrets) : null;
+        }
+
+        // A script knows only the indices of real sites, so the first one gets all rows.
+        (ExampleSet rows, int[]? groups) = PooledSite.PoolRows(examples.Train, examples.Groups, IsInTimeOrder);
+        return CreateTrainer(PoolsOwnExamples ? TrainerProcesses.AllSites : 0, rows, groups);
+    }
 
     public TestOwner FindTestOwner()
     {
@@ -357,6 +371,12 @@ internal sealed class ProcessSites(TrainerProcesses processes, SiteExamples? exa
     /// the script trains normally.
     /// </summary>
     public ITrainer MisledTrainerOf(ClientId client) => new ProcessTrainer(processes, client.Value, examples?.Train[client.Value].Mislabelled(), secrets);
+
+    private AutomaticTrainer CreateTrainer(int site, ExampleSet rows, int[]? groups) => new(
+        processes.Shape, rows, groups, IsInTimeOrder,
+        set => new ProcessTrainer(processes, site, set, secrets),
+        set => new ProcessEvaluator(processes, site, set) { WantsOnlyLoss = true },
+        (set, model) => new ProcessEvaluator(processes, site, set).MeasureStatistics(model));
 
     private ModelPartEvaluator? Part(ClientId client, ExampleSet? set, bool isTraining) =>
         On(client.Value, set, isTraining) is { } evaluator ? new ModelPartEvaluator(evaluator, processes.Shape.Dimension) : null;

@@ -22,6 +22,9 @@ internal interface ISiteTrainers
 
     /// <summary>Returns a trainer that uses the site's examples with deliberately wrong labels.</summary>
     ITrainer MisledTrainerOf(ClientId client);
+
+    /// <summary>Creates a trainer for the examples of all sites together; null if they cannot be pooled.</summary>
+    ITrainer? CreatePooledTrainer() => null;
 }
 
 /// <param name="kept">Each site's held-out examples. A set may be empty.</param>
@@ -63,12 +66,14 @@ internal sealed class TrainedSites(ModelSpec spec, IReadOnlyList<ExampleSet> exa
         }
 
         // Two threads may each create a trainer. Both then use whichever trainer was stored first.
-        ModelShape shape = part?.Shape ?? spec.Shape;
-        var created = new AutomaticTrainer(
-            shape, examples[client.Value], Groups?[client.Value], IsInTimeOrder, TrainerOn, set => On(set)!,
-            (set, model) => DenseStatistics.Measure(TrainerOn(set), shape, model));
-        Interlocked.CompareExchange(ref trainer, created, null);
+        Interlocked.CompareExchange(ref trainer, CreateTrainer(examples[client.Value], Groups?[client.Value]), null);
         return trainer!;
+    }
+
+    public ITrainer CreatePooledTrainer()
+    {
+        (ExampleSet rows, int[]? groups) = PooledSite.PoolRows(examples, Groups, IsInTimeOrder);
+        return CreateTrainer(rows, groups);
     }
 
     public IEvaluator? EvaluatorOf(ClientId client) => On(kept[IndexOf(client)]);
@@ -86,6 +91,14 @@ internal sealed class TrainedSites(ModelSpec spec, IReadOnlyList<ExampleSet> exa
 
         var whole = new ManagedEvaluator(spec, set, threadsMax);
         return part is null ? new ModelPartEvaluator(whole, spec.Shape.Dimension) : new ModelPartEvaluator(new PartEvaluator(whole, part), part.Shape.Dimension);
+    }
+
+    private AutomaticTrainer CreateTrainer(ExampleSet rows, int[]? groups)
+    {
+        ModelShape shape = part?.Shape ?? spec.Shape;
+        return new AutomaticTrainer(
+            shape, rows, groups, IsInTimeOrder, TrainerOn, set => On(set)!,
+            (set, model) => DenseStatistics.Measure(TrainerOn(set), shape, model));
     }
 
     private ModelPartEvaluator? On(ExampleSet set) => EvaluatorOn(spec, part, set, threadsMax: 1);

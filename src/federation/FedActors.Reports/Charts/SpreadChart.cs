@@ -3,6 +3,9 @@ namespace FedActors.Reports.Charts;
 /// <summary>The median and the range of several runs' scores at one time.</summary>
 internal readonly record struct CurvePoint(double Seconds, double Median, double Min, double Max);
 
+/// <summary>An event on one of a chart's curves.</summary>
+internal readonly record struct ChartMark(string Name, int Curve, double Seconds);
+
 /// <summary>
 /// Draws curves over time with their spread. The SVG needs no style sheet, so that it can go into a paper, and its lines differ
 /// in their dashes too, for print without colour.
@@ -11,7 +14,7 @@ internal sealed class SpreadChart
 {
     private const double Left = 64, Right = 564, Top = 12, Bottom = 332, Below = 50;
     private const double LegendLeft = Right + 16, LegendRow = 22, SampleWidth = 34, LetterWidth = 7.5;
-    private const int NameLengthMax = 48;
+    private const int NameLengthMax = 48, MarkNamesMax = 12;
     private const string Ink = "#222222", TargetDashes = "2 3";
 
     // The Okabe-Ito palette, which colour-blind readers can tell apart.
@@ -36,10 +39,20 @@ internal sealed class SpreadChart
         _up = new Axis(Bottom, Top, scores.Min(), scores.Max(), 7);
     }
 
+    /// <summary>What the legend calls the horizontal line.</summary>
+    public string TargetName { get; init; } = "target";
+
+    /// <summary>They are drawn as numbers that the legend explains. Only the earliest names get one.</summary>
+    public IReadOnlyList<ChartMark> Marks { get; init; } = [];
+
     /// <param name="measure">The name of the score.</param>
     public string Draw(string measure, string description)
     {
-        string[] names = [.. _curves.Select(curve => ShownText.Shorten(curve.Name, NameLengthMax)), "target"];
+        ChartMark[] marks =
+            [.. Marks.Where(mark => _curves[mark.Curve].Points is [.., var last] && mark.Seconds <= last.Seconds)];
+        string[] events = [.. marks.OrderBy(mark => mark.Seconds).Select(mark => mark.Name).Distinct().Take(MarkNamesMax)];
+        string[] names = [.. _curves.Select(curve => curve.Name).Append(TargetName).Concat(events)
+            .Select(name => ShownText.Shorten(name, NameLengthMax))];
         double width = Math.Ceiling(LegendLeft + SampleWidth + 16 + (LetterWidth * names.Max(name => name.Length)));
         double height = Math.Max(Bottom + Below, Top + (LegendRow * (names.Length + 1)));
         Add($"<svg xmlns='http://www.w3.org/2000/svg' viewBox='0 0 {width} {height}' width='{width}' height='{height}'");
@@ -63,7 +76,19 @@ internal sealed class SpreadChart
         if (double.IsFinite(_target))
         {
             DrawLine(Left, _up[_target], Right, _up[_target], DescribePen(Ink, 1, TargetDashes));
-            DrawLegend(_curves.Count, names[^1], DescribePen(Ink, 1, TargetDashes));
+            DrawLegend(_curves.Count, names[_curves.Count], DescribePen(Ink, 1, TargetDashes));
+        }
+
+        foreach ((int index, string name) in events.Index())
+        {
+            int row = _curves.Count + 1 + index;
+            DrawNumber(LegendLeft + (SampleWidth / 2), FindLegendY(row), index + 1, Ink);
+            DrawText(LegendLeft + SampleWidth + 8, FindLegendY(row) + 5, "start", names[row]);
+            foreach (ChartMark mark in marks.Where(mark => mark.Name == name))
+            {
+                CurvePoint point = _curves[mark.Curve].Points.First(point => point.Seconds >= mark.Seconds);
+                DrawNumber(_along[mark.Seconds], _up[point.Median], index + 1, Colours[mark.Curve % Colours.Length]);
+            }
         }
 
         return _svg.Append("</svg>\n").ToString();
@@ -73,6 +98,14 @@ internal sealed class SpreadChart
         $"stroke='{colour}' stroke-width='{width}' stroke-dasharray='{dashes}'";
 
     private static string Format(double value, int decimals) => value.ToString($"F{decimals}", CultureInfo.InvariantCulture);
+
+    private static double FindLegendY(int row) => Top + 10 + (LegendRow * row);
+
+    private void DrawNumber(double x, double y, int number, string colour)
+    {
+        Add($"<circle cx='{x:0.##}' cy='{y:0.##}' r='8' fill='#ffffff' {DescribePen(colour, 2)}/>");
+        Add($"<text x='{x:0.##}' y='{y + 4:0.##}' text-anchor='middle' font-size='11'>{number}</text>");
+    }
 
     private void DrawAxes(string measure)
     {
@@ -99,7 +132,7 @@ internal sealed class SpreadChart
 
     private void DrawLegend(int row, string name, string pen)
     {
-        double y = Top + 10 + (LegendRow * row);
+        double y = FindLegendY(row);
         DrawLine(LegendLeft, y, LegendLeft + SampleWidth, y, pen);
         DrawText(LegendLeft + SampleWidth + 8, y + 5, "start", name);
     }

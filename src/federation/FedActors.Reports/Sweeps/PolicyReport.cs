@@ -1,9 +1,12 @@
+using static FedActors.Reports.Sweeps.ComparisonText;
+
 namespace FedActors.Reports.Sweeps;
 
 /// <summary>Renders a comparison of policies as tables, a chart, CSV and JSON. The first policy is the baseline.</summary>
 /// <param name="EqualSeconds">The virtual time that every run had; null if each had its stated rounds instead.</param>
 /// <param name="StatedTarget">The score whose time is compared; null gives each random seed its own.</param>
 internal sealed record PolicyReport(string Name, IReadOnlyList<PolicyResult> Policies, double? EqualSeconds, double? StatedTarget)
+    : IComparisonReport
 {
     private static readonly MetricGoal TimeToTarget = new("seconds-to-target", IsMoreBetter: false);
 
@@ -28,7 +31,9 @@ internal sealed record PolicyReport(string Name, IReadOnlyList<PolicyResult> Pol
 
     private int Seeds => Policies[0].Runs.Count;
 
-    private string Method => $"Medians of {Figures.Count(Seeds, "random seed")}, with their range.";
+    private string Method => DescribeMedians(Seeds);
+
+    private string? MissedFaults => DescribeMissedFaults(Policies, EqualSeconds);
 
     private (double Median, double Min, double Max) Targets => Policies[0].Over(run => _targets[run.Seed]);
 
@@ -47,7 +52,7 @@ internal sealed record PolicyReport(string Name, IReadOnlyList<PolicyResult> Pol
         target = Finite(Targets.Median),
         by = By.Name(),
         equalSeconds = EqualSeconds,
-        warning = DescribeMissedFaults(),
+        warning = MissedFaults,
         policies = Policies.Select(policy => new
         {
             name = policy.Name,
@@ -81,7 +86,6 @@ internal sealed record PolicyReport(string Name, IReadOnlyList<PolicyResult> Pol
         }),
     }, AnonymousJson.Options);
 
-    /// <param name="command">The command that repeats the comparison, or null.</param>
     public ComparisonPage Page(string? command)
     {
         var chart = new SpreadChart(
@@ -94,24 +98,17 @@ internal sealed record PolicyReport(string Name, IReadOnlyList<PolicyResult> Pol
             Tables = Tables,
             Files =
             [
-                (ReportWriter.ChartName, svg), (ReportWriter.CurvesName, WriteCurves()), (ReportWriter.TableName, WriteRuns()),
-                (ReportWriter.DifferencesName, WriteDifferences()), (ReportWriter.SummaryName, Json() + "\n"),
+                (ReportWriter.ChartName, svg), (ReportWriter.CurvesName, WriteCurves("policy", Policies, SampleCurve)),
+                (ReportWriter.TableName, WriteRuns()), (ReportWriter.DifferencesName, WriteDifferences()),
+                (ReportWriter.SummaryName, Json() + "\n"),
             ],
             Command = command,
         };
     }
 
-    private static double? Finite(double value) => double.IsFinite(value) ? value : null;
-
     private static double? FindLoss(PolicyRun run) => run.By == ModelMeasure.Loss ? Finite(run.Score) : null;
 
     private static string ShowTime(double seconds) => double.IsFinite(seconds) ? Figures.Seconds(seconds) : "never";
-
-    private static string Range((double Median, double Min, double Max) over, Func<double, string> show) =>
-        show(over.Median) + (over.Min == over.Max ? "" : $" ({show(over.Min)} to {show(over.Max)})");
-
-    private static string WriteRow(params IEnumerable<object?> cells) => string.Join(',', cells.Select(
-        cell => cell is string text ? ReportTables.Quote(text) : Convert.ToString(cell, CultureInfo.InvariantCulture))) + "\n";
 
     private string Show(double score) => SweepReport.Show(By, score);
 
@@ -127,8 +124,8 @@ internal sealed record PolicyReport(string Name, IReadOnlyList<PolicyResult> Pol
             .ThenBy(policy => sign * policy.Runs.Average(run => run.Score)).Select(policy => new[]
         {
             policy.Name,
-            Range(policy.Over(FindTime), ShowTime),
-            Range(policy.Over(run => run.Score), Show),
+            ShowRange(policy.Over(FindTime), ShowTime),
+            ShowRange(policy.Over(run => run.Score), Show),
             Figures.Percent(policy.Over(run => run.WorstSite ?? double.NaN).Median),
             Figures.Percent(policy.Over(run => run.Wasted).Median),
             $"{Math.Round(policy.Over(run => run.Rounds).Median)}",
@@ -147,14 +144,14 @@ internal sealed record PolicyReport(string Name, IReadOnlyList<PolicyResult> Pol
         if (StatedTarget is null)
         {
             yield return $"The target is 5 % short of the best final {By.Name()} with the same random seed: "
-                + $"{Range(Targets, Show)}.";
+                + $"{ShowRange(Targets, Show)}.";
         }
 
         foreach (PolicyResult policy in Policies)
         {
-            if (policy.Runs.FirstOrDefault(run => run.Failure is not null) is { } failed)
+            if (DescribeFailure(policy) is { } failure)
             {
-                yield return $"{policy.Name} failed with random seed {failed.Seed}: {failed.Failure}";
+                yield return failure;
             }
 
             if (policy.Runs.FirstOrDefault(run => run.OwnEnd is not null) is { } early)
@@ -172,24 +169,7 @@ internal sealed record PolicyReport(string Name, IReadOnlyList<PolicyResult> Pol
     }
 
     private ComparisonTable AddWarning(ComparisonTable table) =>
-        DescribeMissedFaults() is { } warning ? table with { Notes = [.. table.Notes, $"warning: {warning}"] } : table;
-
-    /// <summary>Describes the run that has missed the most faults. Returns null if every run has met them all.</summary>
-    private string? DescribeMissedFaults()
-    {
-        double FindEnd(PolicyRun run) => Math.Min(run.Seconds, EqualSeconds ?? run.Seconds);
-        int CountMissed(PolicyRun run) => run.FaultSeconds.Count(seconds => seconds >= FindEnd(run));
-        PolicyRun? shortest = Policies.SelectMany(policy => policy.Runs).Where(run => run.Failure is null).MaxBy(CountMissed);
-        if (shortest is null || CountMissed(shortest) == 0)
-        {
-            return null;
-        }
-
-        string last = Finite(shortest.FaultSeconds.Max()) is { } at ? $" The last one begins at {Figures.Seconds(at)}." : "";
-        return $"a run ended after {Figures.Seconds(FindEnd(shortest))}, before {CountMissed(shortest)} of the "
-            + $"{Figures.Count(shortest.FaultSeconds.Count, "fault")} (joins, outages, slowdowns and others), which this "
-            + $"comparison therefore does not cover.{last} Raise run.time-budget or run.rounds, or move the faults earlier.";
-    }
+        MissedFaults is { } warning ? table with { Notes = [.. table.Notes, $"warning: {warning}"] } : table;
 
     private bool WasStoppedTooEarly(PolicyRun run) => run.IsOutOfRounds && double.IsInfinity(FindTime(run))
         && Policies.SelectMany(policy => policy.Runs)
@@ -200,37 +180,20 @@ internal sealed record PolicyReport(string Name, IReadOnlyList<PolicyResult> Pol
         [
             .. Differences.Select(difference => new[]
             {
-                difference.Policy, difference.Measure == TimeToTarget ? TimeHead : ScoreHead, ShowDifference(difference),
+                difference.Policy, difference.Measure == TimeToTarget ? TimeHead : ScoreHead, Show(difference),
                 $"{difference.Wins} of {Seeds}", difference.Verdict,
             }),
         ],
         ["Mean differences within a random seed, with their 95 % confidence intervals."]);
 
-    private string ShowDifference(PairedDifference difference)
-    {
-        string Signed(double value) => (value < 0 ? "-" : "+") + (difference.Measure == TimeToTarget, By) switch
-        {
-            (true, _) => Figures.Seconds(Math.Abs(value)),
-            (_, ModelMeasure.Accuracy) => $"{100 * Math.Abs(value):0.0}",
-            _ => Figures.Loss(Math.Abs(value)),
-        };
-        (double mean, double margin) = (difference.Mean, difference.Margin);
-        string unit = difference.Measure == MetricGoal.Of(ModelMeasure.Accuracy) ? " points" : "";
-        return Signed(mean) + unit + (double.IsFinite(margin) ? $" ({Signed(mean - margin)} to {Signed(mean + margin)})" : "");
-    }
+    private string Show(PairedDifference difference) => difference.Measure == TimeToTarget
+        ? ShowDifference(difference, seconds => Figures.Seconds(seconds))
+        : ShowDifference(difference, By);
 
     private string WriteRuns() => "policy,seed,seconds_to_target,accuracy,worst_site,wasted,seconds,rounds,loss\n"
         + string.Concat(Policies.SelectMany(policy => policy.Runs, (policy, run) => WriteRow(
             policy.Name, run.Seed, Finite(FindTime(run)), Finite(run.Accuracy), run.WorstSite, run.Wasted, run.Seconds,
             run.Rounds, FindLoss(run))));
-
-    private string WriteCurves() =>
-        $"policy,seconds,median,min,max{string.Concat(Policies[0].Runs.Select(run => $",seed_{run.Seed}"))}\n"
-        + string.Concat(Policies.SelectMany(SampleCurve, (policy, point) => WriteRow(
-        [
-            policy.Name, point.Seconds, point.Median, point.Min, point.Max,
-            .. policy.Runs.Select(run => run.ScoreAt(point.Seconds)),
-        ])));
 
     private string WriteDifferences() => "policy,baseline,measure,mean,low,high,wins,verdict\n"
         + string.Concat(Differences.Select(difference => WriteRow(

@@ -22,8 +22,10 @@ internal sealed record PolicyRun(
     /// <summary>The mean time from one task of a connected site to its next; null if there was no task.</summary>
     public TimeSpan? TaskInterval { get; init; }
 
-    /// <summary>When each stated fault begins; infinite for one in a round that the run did not reach.</summary>
-    public IReadOnlyList<double> FaultSeconds { get; init; } = [];
+    public IReadOnlyList<FaultEvent> Events { get; init; } = [];
+
+    /// <summary>Null if the exported model was not scored, or has no score.</summary>
+    public ExportedScores? Exported { get; init; }
 
     public double Score => ScoreAt(double.PositiveInfinity);
 
@@ -39,6 +41,10 @@ internal sealed record PolicyRun(
         .Where(point => By.IsMoreBetter() ? point.Score >= target : point.Score <= target)
         .Select(point => point.Seconds).FirstOrDefault(double.PositiveInfinity);
 }
+
+/// <summary>The beginning of a stated fault.</summary>
+/// <param name="Seconds">Infinite for a fault in a round that the run did not reach.</param>
+internal readonly record struct FaultEvent(string Name, double Seconds);
 
 /// <summary>A policy's settings, and its runs with several random seeds.</summary>
 internal sealed record PolicyResult(string Name, IReadOnlyList<string> Settings, IReadOnlyList<PolicyRun> Runs)

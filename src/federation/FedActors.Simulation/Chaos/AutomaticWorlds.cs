@@ -58,8 +58,8 @@ internal static class AutomaticWorlds
                 Overhead = TimeSpan.FromSeconds(0.7),
                 Sites = new Dictionary<int, FleetSite>
                 {
-                    [dying] = new() { Outages = dies ? [new Period(DrawMoment(8, SpanSeconds), Until: null)] : [] },
-                    [late] = new() { Joins = joins ? DrawMoment(3, SpanSeconds / 2) : TimeSpan.Zero },
+                    [dying] = new() { Machine = new() { Outages = dies ? [new(DrawMoment(8, SpanSeconds), Until: null)] : [] } },
+                    [late] = new() { Machine = new() { Joins = joins ? DrawMoment(3, SpanSeconds / 2) : TimeSpan.Zero } },
                     [slow] = new() { Machine = new MachineProfile { Upload = upload } },
                 },
             },

@@ -39,7 +39,7 @@ internal static class ChangingWorlds
             LivenessLimit = world.LivenessLimit + TimeSpan.FromSeconds(15 * inner.Rounds),
             Cluster = world.Cluster with
             {
-                Run = DrawRun(random, world.Cluster.Run, survivors: fleet.Values.Count(site => site.Outages is [])),
+                Run = DrawRun(random, world.Cluster.Run, survivors: fleet.Values.Count(site => site.Machine.Outages is [])),
                 Devices = new() { Compute = new() { Median = 5 * ChaosTask.ExamplesMax }, Sites = fleet },
                 Agreements = Keys,
                 Faults = [.. world.Cluster.Faults.Where(fault => fault.Kind != FaultKind.CentrePoison)
@@ -62,11 +62,12 @@ internal static class ChangingWorlds
     private static FleetSite DrawSite(SeededRandom random, TimeSpan span, bool isLate, bool mayDie)
     {
         TimeSpan joins = isLate ? span * random.NextDouble() : TimeSpan.Zero;
-        return new FleetSite
+        var machine = new MachineProfile
         {
             Joins = joins,
             Outages = mayDie && random.NextBool(0.3) ? [new Period(joins + (span * random.NextDouble()), Until: null)] : [],
-            Machine = new() { Slowdowns = random.NextBool(0.2) ? [new Period(span * random.NextDouble() / 2, null, 20)] : [] },
+            Slowdowns = random.NextBool(0.2) ? [new Period(span * random.NextDouble() / 2, null, 20)] : [],
         };
+        return new FleetSite { Machine = machine };
     }
 }

@@ -64,7 +64,7 @@ internal static class ChaosText
         $"seed {data.Seed}: {data.Sites} sites, automatic training of {parameters} parameters, "
             + (cluster.Run.HidesUpdates ? "masked" : "not masked"),
         data.Holder is { } holder ? $"  only site {holder} holds the last class" : "  the classes overlap",
-        .. cluster.Devices.Sites.SelectMany(site => site.Value.Changes()
+        .. cluster.Devices.Sites.SelectMany(site => site.Value.Machine.ListChanges()
             .Select(change => $"  site {site.Key} {(change.IsUp ? "joins" : "dies")} at {change.At.TotalSeconds} s")),
         .. cluster.Devices.Sites.Where(site => site.Value.Machine.Upload is not null)
             .Select(site => $"  site {site.Key} uploads {site.Value.Machine.Upload} bytes/s"),

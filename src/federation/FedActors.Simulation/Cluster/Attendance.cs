@@ -14,7 +14,7 @@ internal sealed class Attendance(SimulatedCluster cluster)
         cluster.MayHave(client) && !cluster.Cues.IsAway(client)
         && !_notYetThere.Contains(client.Value) && IsAwake(client)
             && !_goneForGood.Contains(client.Value)
-        && cluster.Options.Devices.Sites.GetValueOrDefault(client.Value)?.IsUpAt(
+        && cluster.Options.Devices.Sites.GetValueOrDefault(client.Value)?.Machine.IsUpAt(
             TimeSpan.FromMicroseconds(cluster.Loop.Microseconds)) != false;
 
     /// <summary>Whether the site's day-night cycle or the trace has its device on.</summary>
@@ -27,7 +27,7 @@ internal sealed class Attendance(SimulatedCluster cluster)
         foreach ((int number, FleetSite site) in cluster.Options.Devices.Sites)
         {
             var client = new ClientId(number);
-            foreach ((TimeSpan at, bool isUp) in site.Changes())
+            foreach ((TimeSpan at, bool isUp) in site.Machine.ListChanges())
             {
                 cluster.Loop.After(
                     at, isUp ? () => cluster.BootIfNone(client) : () => cluster.YoungestOf(client)?.Crash(silently: false));

@@ -84,21 +84,33 @@ internal sealed record ClusterOptions
     /// <summary>The number of models that the store retains.</summary>
     public int ModelsKept { get; init; } = 4;
 
-    /// <summary>Returns when each stated join, outage, slowdown or other fault begins. A trace counts as one fault.</summary>
+    /// <summary>Counts the named or scripted sites that are not there at the start.</summary>
+    public int CountLateSites() =>
+        Fleet.Sites.Count(site => !site.Machine.IsUpAt(TimeSpan.Zero)) + Cues.Count(cue => cue.IsLateJoin);
+
+    /// <summary>Returns each stated join, outage, slowdown or other fault after the start. A trace counts as one.</summary>
     /// <param name="findStart">Returns the second at which a round began.</param>
-    public double[] ListFaultSeconds(Func<int, double> findStart)
+    public FaultEvent[] ListEvents(Func<int, string> nameSite, Func<int, double> findStart)
     {
-        TimeSpan[] times =
+        IEnumerable<FaultEvent> ListOwn(FleetSite site) =>
         [
-            .. Fleet.Sites.Select(site => site.Joins),
-            .. Fleet.Sites.SelectMany(site => site.Outages.Concat(site.Machine.Slowdowns)).Select(period => period.From),
-            .. Script.Select(fault => fault.At),
-            .. Devices.Trace.Select(change => change.At).Where(at => at > TimeSpan.Zero).Take(1),
-            Membership?.JoinsFrom ?? TimeSpan.Zero,
+            new($"{site.Name} joins", site.Machine.Joins.TotalSeconds),
+            .. site.Machine.Outages.Select(period => new FaultEvent($"{site.Name} drops out", period.From.TotalSeconds)),
+            .. site.Machine.Slowdowns.Select(period => new FaultEvent($"{site.Name} slows down", period.From.TotalSeconds)),
         ];
-        IEnumerable<double> cued = Cues.Where(cue => !cue.IsAtStart && cue.Kind != CueKind.Return)
-            .Select(cue => cue.Round is { } round ? findStart(round) : cue.At.TotalSeconds);
-        return [.. times.Select(at => at.TotalSeconds).Concat(cued).Where(seconds => seconds > 0)];
+        FaultEvent Locate(Cue cue) => new(
+            $"{(cue.Kind == CueKind.KillLeader ? "the leader" : nameSite(cue.Site))} {cue.Verb}",
+            cue.Round is { } round ? findStart(round) : cue.At.TotalSeconds);
+        FaultEvent[] events =
+        [
+            .. Fleet.Sites.SelectMany(ListOwn),
+            .. Script.Select(fault => new FaultEvent(SettingType.Kebab(fault.Kind), fault.At.TotalSeconds)),
+            .. Devices.Trace.Where(change => change.At > TimeSpan.Zero).Take(1)
+                .Select(change => new FaultEvent("the trace begins", change.At.TotalSeconds)),
+            new("sites begin to join or leave", Membership?.JoinsFrom.TotalSeconds ?? 0),
+            .. Cues.Where(cue => !cue.IsAtStart && cue.Kind != CueKind.Return).Select(Locate),
+        ];
+        return [.. events.Where(each => each.Seconds > 0)];
     }
 }
 

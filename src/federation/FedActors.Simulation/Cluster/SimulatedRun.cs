@@ -95,6 +95,17 @@ internal sealed class SimulatedRun
     /// <summary>Whether every training task of this run fails.</summary>
     public bool IsTrainerBroken { get; set; }
 
+    /// <summary>Why sites have left the run because their training failed, by their numbers.</summary>
+    public SortedDictionary<int, NodeFailure> Failures { get; } = [];
+
+    /// <summary>
+    /// Whether a site whose training fails may leave. If too few others work, it stays and declines its tasks, so that the run
+    /// ends with its reason. A simulated process leaves all of its runs, and one that exists on demand cannot leave.
+    /// </summary>
+    public bool CanSpare(ClientId site) => Options.Queries is null
+        && Cluster is { HasConcurrentRuns: false, Place: null, Options.OnDemand: false }
+        && Cluster.Centres - Failures.Keys.Union([site.Value]).Count() >= Options.UploadsMin;
+
     /// <summary>Null if the run waits without a limit, or belongs to a region, whose parent ends it.</summary>
     public SimulatedWait? Wait { get; }
 

@@ -28,8 +28,9 @@ internal sealed class SimulatedWait(SimulatedRun run, TimeSpan limit, TimeSpan? 
     /// The time of the last site to arrive within the first wait's limit. The wait is extended only that far, because each idle
     /// day takes seconds to simulate.
     /// </summary>
-    public TimeSpan? LastArrival { get; } = run.Cluster.Options.Devices.Sites.Values.Where(site => !site.IsUpAt(TimeSpan.Zero))
-        .SelectMany(site => site.Changes().Where(change => change.IsUp && change.At <= firstLimit).Take(1))
+    public TimeSpan? LastArrival { get; } = run.Cluster.Options.Devices.Sites.Values
+        .Select(site => site.Machine).Where(site => !site.IsUpAt(TimeSpan.Zero))
+        .SelectMany(site => site.ListChanges().Where(change => change.IsUp && change.At <= firstLimit).Take(1))
         .Max(change => (TimeSpan?)change.At);
 
     private EventLoop Loop => run.Cluster.Loop;

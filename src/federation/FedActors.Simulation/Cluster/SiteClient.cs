@@ -6,6 +6,8 @@ namespace FedActors.Simulation.Cluster;
 /// </summary>
 internal sealed class SiteClient : IClientPort, ITrainingService
 {
+    private static readonly TimeSpan RetryDelay = TimeSpan.FromSeconds(10);
+
     private readonly SimulatedCluster _cluster;
     private readonly ClientMachine _machine;
     private readonly SimulatedProcess<ClientInput> _process;
@@ -13,6 +15,7 @@ internal sealed class SiteClient : IClientPort, ITrainingService
     private readonly SiteTransfers _transfers;
     private readonly SeedDialler? _dialler;
     private readonly SiteFollowUps? _followUps;
+    private readonly FailureWatch _failures;
     private SiteTraining? _training;
 
     // Whether the site must vanish before it delivers.
@@ -37,8 +40,10 @@ internal sealed class SiteClient : IClientPort, ITrainingService
         // A region does not save finished updates, because each of its sites saves its own update. Answers to queries are
         // recomputed instead of saved.
         IFinishedUpdates? disk = cluster.Options.OnDemand || Region is not null || run.Options.Queries is not null ? null : run.DiskOf(client);
+        _failures = new FailureWatch(answersQueries: false, LeaveAfter);
         var executor = new ClientExecutor(_machine, this, Region?.Bridge ?? (ITrainingService)this, Observe, disk)
         {
+            Watch = WatchFailures,
             Stepped = (input, effects) => run.Stepped?.Invoke(_machine, input, effects),
         };
         _process = new SimulatedProcess<ClientInput>(cluster.Loop.Time, executor.Take, cluster.Fail);
@@ -237,6 +242,26 @@ internal sealed class SiteClient : IClientPort, ITrainingService
         {
             Process.Crash();
             _cluster.StayAway(Client, _cluster.Options.Vanish.ReturnsAfter);
+        }
+    }
+
+    private void WatchFailures(ClientInput input)
+    {
+        _failures.Observe(input);
+        if (input.Failure is not null)
+        {
+            _cluster.Loop.After(TimeSpan.Zero, _failures.Conclude);
+        }
+    }
+
+    /// <summary>Leaves the run as a node does whose training keeps failing, and tries again later.</summary>
+    private void LeaveAfter(NodeFailure failure)
+    {
+        if (IsAlive && Run.CanSpare(Client))
+        {
+            Run.Failures[Client.Value] = failure;
+            Process.Leave();
+            _cluster.BootLater(Client, RetryDelay);
         }
     }
 

@@ -115,7 +115,7 @@ internal sealed class SiteTraining(
         replyTo.Tell(result switch
         {
             LocalUpdate.Ready ready => new ClientInput.Trained(key, ready),
-            LocalUpdate.None none => new ClientInput.TrainingFailed(key, none.Reason),
+            LocalUpdate.None none => new ClientInput.TrainingFailed(key, none.Reason) { Failure = none.Failure },
             _ => throw new InvariantBrokenException($"Training gave {result.GetType().Name}."),
         });
     }
@@ -164,6 +164,11 @@ internal sealed class SiteTraining(
         if (!Run.Task.IsSynthetic)
         {
             _job = Cluster.Jobs.Start(WorkOf(asked));
+            if (client.Process.Device.Profile?.Memory is not null)
+            {
+                // The task may lower the site's batch, and the moment of that must not depend on real threads.
+                _job.Wait();
+            }
         }
         else if (Run.Malicious is not null)
         {

@@ -15,6 +15,18 @@ internal sealed record Cue(CueKind Kind, int Site = 0)
     /// <summary>Whether the change precedes the first round.</summary>
     public bool IsAtStart => Round is { } round ? round == 1 : At == TimeSpan.Zero;
 
+    public bool IsLateJoin => Kind == CueKind.Join && !IsAtStart;
+
+    /// <summary>What the site or the leader does.</summary>
+    public string Verb => Kind switch
+    {
+        CueKind.Join => "joins",
+        CueKind.DropOut => "drops out",
+        CueKind.Return => "returns",
+        CueKind.SlowDown => "slows down",
+        _ => "dies",
+    };
+
     public Cue InRound(int round)
     {
         ArgumentOutOfRangeException.ThrowIfLessThan(round, 1);

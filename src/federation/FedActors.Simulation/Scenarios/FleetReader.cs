@@ -10,12 +10,7 @@ internal static class FleetReader
     public static SettingSection<FleetSite> Site { get; } = new SettingSection<FleetSite>()
         .Set("name", RequiredText, o => o.Name, "The site's name.", usual: "")
         .With(MachineSettings.Section, o => o.Machine)
-        .Set("joins", MachineSettings.Time, o => o.Joins, "When the site first connects.")
-        .Set("outages", MachineSettings.Periods(hasFactor: false), o => o.Outages,
-            "Periods in which the site's node is down, for example [\"20s..30s\"]. \"20s..\" never ends.")
-        .Then((section, o) => o.Outages is [var first, ..] && first.From < o.Joins
-            ? throw section.Error("outages", $"{first} begins before the site joins; remove the outage, or change joins.")
-            : o with { Origin = $"{section.OriginOf("name")}" });
+        .Then((section, o) => o with { Origin = $"{section.OriginOf("name")}" });
 
     public static SettingSection<FleetOptions> Section { get; } = new SettingSection<FleetOptions>()
         .Set("file", TextOrNull, o => o.File,
@@ -34,6 +29,31 @@ internal static class FleetReader
         return sites.GroupBy(site => site.Name, StringComparer.OrdinalIgnoreCase).SelectMany(same => same.Skip(1))
             .FirstOrDefault() is { } twice
             ? throw new MalformedInputException(twice.Origin, $"site {twice.Name} is listed twice; give each site one entry.")
+            : sites;
+    }
+
+    /// <summary>Returns the fleet with the devices that a rehearsal's nodes emulate. A fleet's own values prevail.</summary>
+    /// <exception cref="MalformedInputException">A site has a memory, but the run's need cannot be measured.</exception>
+    public static IReadOnlyList<FleetSite> Read(ConfigSection root, FederationOptions run)
+    {
+        List<FleetSite> sites = [.. Read(root)];
+        foreach (RehearsedSite node in run.Rehearsed.Where(node => !node.Machine.IsEmpty))
+        {
+            int listed = sites.FindIndex(site => site.Name.Equals(node.Name, StringComparison.OrdinalIgnoreCase));
+            if (listed < 0)
+            {
+                sites.Add(new FleetSite { Name = node.Name, Machine = node.Machine, Origin = $"node.emulate of {node.Name}" });
+            }
+            else
+            {
+                sites[listed] = sites[listed] with { Machine = sites[listed].Machine.CompleteFrom(node.Machine) };
+            }
+        }
+
+        bool measuresMemory = run is { Model.IsOfTorchSharp: true, DrawsUpdates: false };
+        return !measuresMemory && sites.Find(site => site.Machine.Memory is not null) is { } limited
+            ? throw new MalformedInputException(limited.Origin, $"{limited.Name} has a limit on its memory, but only the need of "
+                + "a TorchSharp network can be measured. Remove the setting memory.")
             : sites;
     }
 
@@ -77,7 +97,8 @@ internal static class FleetReader
     public static ClusterOptions KeepAway(ClusterOptions cluster, IReadOnlyList<string> names)
     {
         FleetSite[] others = [.. cluster.Fleet.Sites.Where(site => !names.Contains(site.Name, StringComparer.OrdinalIgnoreCase))];
-        FleetSite[] away = [.. names.Select(name => new FleetSite { Name = name, Outages = [new(TimeSpan.Zero, Until: null)] })];
+        var down = new MachineProfile { Outages = [new(TimeSpan.Zero, Until: null)] };
+        FleetSite[] away = [.. names.Select(name => new FleetSite { Name = name, Machine = down })];
         return cluster with { Fleet = cluster.Fleet with { Sites = [.. others, .. away] } };
     }
 }

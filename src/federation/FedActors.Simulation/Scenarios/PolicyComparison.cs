@@ -14,8 +14,6 @@ internal sealed class PolicyComparison(IReadOnlyList<ComparedPolicy> policies, C
     // A run that falls short of the time must be repeated, so it gets a few rounds too many.
     private const double RoundsMargin = 1.1;
 
-    private readonly PolicyTrials _trials = new(stop);
-
     public int Seeds { get; init; } = SeedsUsual;
 
     /// <summary>Whether each run keeps its stated rounds and time budget, instead of getting the same time.</summary>
@@ -33,8 +31,11 @@ internal sealed class PolicyComparison(IReadOnlyList<ComparedPolicy> policies, C
     /// <exception cref="UsageException">The runs measure nothing to compare.</exception>
     public PolicyReport Run()
     {
+        using var trials = new PolicyTrials(stop);
+        PolicyRun Simulate(ComparedPolicy policy, ScenarioOverrides world) =>
+            trials.Simulate(policy.Path, world, progress => Advanced?.Invoke(policy.Name, progress));
         FederationOptions first = policies[0].ReadOptions();
-        PolicyRun[] pilots = [.. policies.Select(policy => RunPilot(policy, first.Seed))];
+        PolicyRun[] pilots = [.. policies.Select(policy => RunPilot(policy, first.Seed, world => Simulate(policy, world)))];
         ModelMeasure by = pilots.FirstOrDefault(pilot => pilot.Rounds > 0)?.By ?? ModelMeasure.Accuracy;
         PolicyRun[] sound = [.. pilots.Where(pilot => pilot.Failure is null)];
         double? seconds = KeepsLengths ? null : ChooseSeconds(sound);
@@ -46,7 +47,7 @@ internal sealed class PolicyComparison(IReadOnlyList<ComparedPolicy> policies, C
             foreach ((int index, ComparedPolicy policy) in policies.Index())
             {
                 ScenarioOverrides world = policy.Overrides with { Seed = seed, VanishInterval = interval };
-                PolicyRun run = RunFor(seconds, policy, world, pilots[index]);
+                PolicyRun run = RunFor(seconds, world, pilots[index], changed => Simulate(policy, changed));
                 runs[index].Add(run with { By = by });
                 Done?.Invoke(policy.Name, runs[index][^1]);
             }
@@ -59,27 +60,14 @@ internal sealed class PolicyComparison(IReadOnlyList<ComparedPolicy> policies, C
     private static int EstimateRounds(PolicyRun run, double seconds) =>
         (int)Math.Min(int.MaxValue, Math.Ceiling(RoundsMargin * run.Rounds * seconds / run.Seconds));
 
-    private PolicyRun Simulate(ComparedPolicy policy, ScenarioOverrides world) =>
-        _trials.Simulate(policy.Path, world, progress => Advanced?.Invoke(policy.Name, progress));
-
-    private PolicyRun RunPilot(ComparedPolicy policy, ulong seed)
+    private PolicyRun RunPilot(ComparedPolicy policy, ulong seed, Func<ScenarioOverrides, PolicyRun> simulate)
     {
-        if (policy.ReadOptions().DrawsUpdates)
-        {
-            throw new UsageException($"{policy.Path ?? policy.Name} has random updates instead of data, so it measures no "
-                + "accuracy. Give it a model and data, or train on the rows of a folder from init: "
-                + $"fedactors sweep FOLDER --fleet {policy.Path ?? "FILE"}.");
-        }
-
-        PolicyRun run = Simulate(policy, policy.Overrides with { Seed = seed });
-        return run switch
-        {
-            { Rounds: > 0, Curve: [] } => throw new UsageException(
-                $"{policy.Path ?? policy.Name} measures no accuracy or loss, which a comparison needs. Give it test rows."),
-            { Rounds: > 0, By: ModelMeasure.Loss } when Target is not null => throw new UsageException(
-                "--target is an accuracy, but this model has only a loss. Remove --target."),
-            _ => run,
-        };
+        policy.RequireData();
+        PolicyRun run = simulate(policy.Overrides with { Seed = seed });
+        policy.RequireScores(run);
+        return run is { Rounds: > 0, By: ModelMeasure.Loss } && Target is not null
+            ? throw new UsageException("--target is an accuracy, but this model has only a loss. Remove --target.")
+            : run;
     }
 
     /// <summary>Returns a stated time budget, or else the time of the slowest policy; null if all have failed.</summary>
@@ -104,17 +92,18 @@ internal sealed class PolicyComparison(IReadOnlyList<ComparedPolicy> policies, C
     /// <summary>
     /// Gives a run about as many rounds as fit into the time, because schedules and privacy noise are planned over the rounds.
     /// </summary>
-    private PolicyRun RunFor(double? time, ComparedPolicy policy, ScenarioOverrides world, PolicyRun pilot)
+    private static PolicyRun RunFor(
+        double? time, ScenarioOverrides world, PolicyRun pilot, Func<ScenarioOverrides, PolicyRun> simulate)
     {
         bool isPilotsWorld = world.Seed == pilot.Seed && world.VanishInterval is null;
         if (time is not { } seconds)
         {
-            return isPilotsWorld ? pilot : Simulate(policy, world);
+            return isPilotsWorld ? pilot : simulate(world);
         }
 
         world = world with { Settings = [.. world.Settings, $"run.time-budget={(long)Math.Ceiling(1000 * seconds)}ms"] };
         PolicyRun Stretch(PolicyRun shorter) =>
-            Simulate(policy, shorter.IsOutOfRounds ? world with { Rounds = EstimateRounds(shorter, seconds) } : world);
+            simulate(shorter.IsOutOfRounds ? world with { Rounds = EstimateRounds(shorter, seconds) } : world);
         PolicyRun run = isPilotsWorld && pilot.Seconds <= seconds ? pilot : Stretch(pilot);
         while (run.IsOutOfRounds && run.Seconds < seconds)
         {

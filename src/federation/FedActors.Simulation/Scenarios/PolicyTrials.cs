@@ -5,22 +5,49 @@ namespace FedActors.Simulation.Scenarios;
 internal sealed record ComparedPolicy(string Name, IReadOnlyList<string> Settings, string? Path, ScenarioOverrides Overrides)
 {
     public FederationOptions ReadOptions() => Scenario.ReadRuns(Path, Overrides)[0].Options;
+
+    /// <exception cref="UsageException">The run has random updates.</exception>
+    public void RequireData()
+    {
+        if (ReadOptions().DrawsUpdates)
+        {
+            throw new UsageException($"{Path ?? Name} has random updates instead of data, so it measures no accuracy. Give it a "
+                + "model and data, or train on the rows of a folder from init: "
+                + $"fedactors sweep FOLDER --fleet {Path ?? "FILE"}.");
+        }
+    }
+
+    /// <exception cref="UsageException">The run has committed rounds without a score.</exception>
+    public void RequireScores(PolicyRun run)
+    {
+        if (run is { Rounds: > 0, Curve: [] })
+        {
+            throw new UsageException(
+                $"{Path ?? Name} measures no accuracy or loss, which a comparison needs. Give it test rows.");
+        }
+    }
 }
 
 /// <summary>The last committed round of a run in progress, and its virtual time.</summary>
 internal readonly record struct TrialProgress(int Round, int RoundsMax, double Seconds);
 
 /// <summary>Simulates one run after another, and reuses the data of the last one if they are the same.</summary>
-internal sealed class PolicyTrials(CancellationToken stop)
+internal sealed class PolicyTrials(CancellationToken stop) : IDisposable
 {
     private Scenario? _last;
+
+    /// <summary>Whether to measure <see cref="PolicyRun.Exported"/>.</summary>
+    public bool ScoresExported { get; init; }
+
+    /// <summary>The scenario of the latest run.</summary>
+    public Scenario Last => _last ?? throw new InvalidOperationException("Nothing has been simulated yet.");
 
     /// <summary>Simulates each policy as its settings say, whatever time that takes.</summary>
     public static PolicyResult[] Run(
         string path, ScenarioOverrides overrides, IReadOnlyList<(string Name, IReadOnlyList<string> Settings)> policies,
         IReadOnlyList<ulong> seeds, CancellationToken stop)
     {
-        var trials = new PolicyTrials(stop);
+        using var trials = new PolicyTrials(stop);
         PolicyRun Simulate(IReadOnlyList<string> settings, ulong seed) =>
             trials.Simulate(path, overrides with { Seed = seed, Settings = [.. overrides.Settings, .. settings] });
         return
@@ -32,24 +59,63 @@ internal sealed class PolicyTrials(CancellationToken stop)
 
     public PolicyRun Simulate(string? path, ScenarioOverrides overrides, Action<TrialProgress>? advanced = null)
     {
-        // Sites with their own data review each run anew.
-        _last = Scenario.Load(path, overrides, overrides.Sites is [] ? _last : null);
+        Scenario scenario = Load(path, overrides);
+        RunLog log = OpenLog(scenario, advanced);
+        return Describe(ScenarioRun.Train(scenario, [log], wantsContributions: false, stop)[0], scenario);
+    }
+
+    /// <summary>Trains the latest run's model on the pooled rows. Returns null if they cannot be pooled.</summary>
+    /// <inheritdoc cref="PooledTraining.Train" path="/param"/>
+    public PolicyRun? SimulatePooled(int timedRounds, Action<TrialProgress>? advanced = null) =>
+        PooledTraining.Train(Last, timedRounds, OpenLog(Last, advanced), stop) is { } trained ? Describe(trained, Last) : null;
+
+    public void Dispose()
+    {
+        foreach (Scenario run in _last?.Runs ?? [])
+        {
+            run.Federated.Processes?.Dispose();
+        }
+    }
+
+    private static RunLog OpenLog(Scenario scenario, Action<TrialProgress>? advanced)
+    {
         var log = new RunLog(() => 0, barsMax: 0);
         log.Heard = (_, happened) =>
         {
             if (happened is RunEvent.RoundCommitted { Record.Round.Value: var round })
             {
-                advanced?.Invoke(new TrialProgress(round, _last.Run.RoundsMax, log.Seconds));
+                advanced?.Invoke(new TrialProgress(round, scenario.Run.RoundsMax, log.Seconds));
             }
         };
-        (RunEnd end, RunSummary summary) = ScenarioRun.Run(_last, log, stop);
+        return log;
+    }
+
+    private Scenario Load(string? path, ScenarioOverrides overrides)
+    {
+        // Sites with their own data review each run anew, and a site with little memory has kept a smaller batch.
+        bool isReusable = overrides.Sites is [] && _last?.Cluster.Fleet.Sites.All(site => site.Machine.Memory is null) == true;
+        Scenario next = Scenario.Load(path, overrides, isReusable ? _last : null);
+        IEnumerable<TrainerProcesses?> earlier = _last?.Runs.Select(run => run.Federated.Processes) ?? [];
+        foreach (TrainerProcesses? unused in earlier.Except(next.Runs.Select(run => run.Federated.Processes)))
+        {
+            unused?.Dispose();
+        }
+
+        return _last = next;
+    }
+
+    private PolicyRun Describe(UnscoredRun trained, Scenario scenario)
+    {
         stop.ThrowIfCancellationRequested();
 
+        // The worst class and site need the scores that a real site would withhold. All rows are on this machine anyway.
+        RunSummary summary = (ScoresExported ? trained with { Task = trained.Task with { Disclose = null } } : trained).Score();
+        (RunEnd end, RunLog log) = (trained.End, trained.Log);
         IEnumerable<SiteEstimate> sites = log.Sites.Fleet.Sites.Values;
         double wasted = sites.Sum(site => site.WastedSeconds), useful = sites.Sum(site => site.UsefulSeconds);
         ModelMeasure by = log.Rows.Any(row => row.Accuracy is not null) ? ModelMeasure.Accuracy : ModelMeasure.Loss;
         bool hasFailed = summary.Outcome == RunOutcome.Failed;
-        bool isOutOfRounds = end.Reason == RunEndReason.RoundsDone && end.CommittedRounds >= _last.Run.RoundsMax;
+        bool isOutOfRounds = end.Reason == RunEndReason.RoundsDone && end.CommittedRounds >= trained.Run.RoundsMax;
         bool endedItself = !hasFailed && !isOutOfRounds && end.Reason != RunEndReason.TimeSpent;
         return new PolicyRun(
             summary.Seed, [.. ListScores(log, by)], summary.VirtualSeconds, summary.Centres?.Accuracy?.Worst,
@@ -60,7 +126,8 @@ internal sealed class PolicyTrials(CancellationToken stop)
             IsOutOfRounds = isOutOfRounds,
             OwnEnd = endedItself ? end.Detail : null,
             TaskInterval = MeasureTaskInterval(log, summary.VirtualSeconds),
-            FaultSeconds = _last.Cluster.ListFaultSeconds(round => FindStart(log, round)),
+            Events = scenario.Cluster.ListEvents(scenario.NameSite, round => FindStart(log, round)),
+            Exported = ScoresExported ? ExportedScores.Read(summary, by) : null,
         };
     }
 

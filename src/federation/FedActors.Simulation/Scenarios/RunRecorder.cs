@@ -86,11 +86,15 @@ internal sealed class RunRecorder
         RunSummary summary = _log.Summarise(_scenario.Name, _scenario.Run, end, cluster.Loop.Events, _scenario.Threads);
         ModelVector? model = isInterrupted ? null : _run.Models.Find(_log.Best?.Model ?? end.Model);
         summary = summary with { UploadedBytes = _run.UploadedBytes, DownloadedBytes = _run.DownloadedBytes };
+        Dictionary<string, NodeFailure> failures =
+            _run.Failures.ToDictionary(site => _scenario.NameSite(site.Key), site => site.Value);
+        IEnumerable<Finding> failed = failures.Select(site => new Finding.NodeFailed(site.Key, site.Value));
         var result = new UnscoredRun(_scenario.Run, _scenario.Federated, _log, end, summary, model)
         {
             Participation = cluster.Regions.Count == 0 ? _log.Participation : cluster.ParticipationInRegions(),
             Contributions = _meter,
-            Differences = [.. FindShortStart(), .. LateWords.Find(_scenario)],
+            Differences = [.. FindShortStart(), .. failed, .. LateWords.Find(_scenario)],
+            Failures = failures,
             NameOf = _scenario.NameOf,
             Personal = new PersonalModels(_scenario.Run, end.CommittedRounds, MemoryOf),
         };

@@ -13,6 +13,7 @@ internal sealed class Scenario
         Cluster = FleetReader.Place(FleetReader.KeepAway(cluster, task.Declining) with { PermitsOwnSums = permits }, task.Centres,
             options.Rehearsed is [] ? task.SiteNames : [.. options.Rehearsed.Select(site => site.Name)]);
         Federated = task;
+        task.Processes?.Limits.FindMemory = site => Cluster.Devices.Sites.GetValueOrDefault(site)?.Machine.Memory;
         Task = new ClusterTask
         {
             Centres = task.Centres,
@@ -93,6 +94,9 @@ internal sealed class Scenario
 
     public string? NameOf(int site) =>
         Options.Rehearsed.ElementAtOrDefault(site)?.Name ?? Cluster.Devices.Sites.GetValueOrDefault(site)?.Name;
+
+    /// <summary>Like <see cref="NameOf"/>, but every site has a name.</summary>
+    public string NameSite(int site) => NameOf(site) ?? Federated.SiteNames?[site] ?? $"site {site}";
 
     /// <summary>Returns a copy of this scenario with a different task.</summary>
     public Scenario With(FederatedTask task) => new(Options, Cluster, task);
@@ -208,8 +212,7 @@ internal sealed class Scenario
         var rules = new SettingRules();
         FederationOptions options = AddSites(overrides.Reader.Read(root, rules, overrides.Installed), overrides.Sites);
         TrainingReader.Require(root, options);
-        ClusterOptions cluster = ScenarioReader.Read(root, options, FindDirectory(path), rules, overrides.Traces);
-        cluster = cluster with { Cues = overrides.Cues, Vanish = cluster.Vanish with { Interval = overrides.VanishInterval } };
+        ClusterOptions cluster = ScenarioReader.Read(root, options, FindDirectory(path), rules, overrides);
         HostSettings.RejectUnknown(root);
         return new ScenarioRunOptions(root, options, cluster with { Run = cluster.Run.Validated() }, startsAt);
     }
@@ -290,6 +293,9 @@ internal sealed record ScenarioOverrides
 
     /// <summary>What a program has scripted for the simulator.</summary>
     public IReadOnlyList<Cue> Cues { get; init; } = [];
+
+    /// <summary>Adds faults to the stated ones, or removes some, before anything is derived from them.</summary>
+    public Func<ClusterOptions, ClusterOptions> ChooseFaults { get; init; } = stated => stated;
 
     /// <inheritdoc cref="VanishOptions.Interval"/>
     public TimeSpan? VanishInterval { get; init; }

@@ -21,34 +21,28 @@ internal static class ScenarioReader
     /// <summary>Reads the simulator's sections. The run's own settings must have been read already.</summary>
     /// <param name="baseDirectory">The directory against which relative paths in the file are resolved.</param>
     /// <param name="rules">The run's own conflicts, if they have not been reported yet.</param>
-    /// <param name="traces">The traces that this command has read already; null if it reads its settings only once.</param>
+    /// <param name="overrides">What a command or a program adds to the file; null for nothing.</param>
     public static ClusterOptions Read(
         ConfigSection root, FederationOptions options, string baseDirectory, SettingRules? rules = null,
-        KnownTraces? traces = null)
+        ScenarioOverrides? overrides = null)
     {
+        overrides ??= new();
         int centres = options.Data.Centres;
-        ClusterOptions read = ScenarioSettings.Section.Read(root, ScenarioSettings.Defaults);
-        // This setting is validated here because its upper bound, the number of sites, is not known earlier.
-        int initial = root.Section("membership").Int("initial", centres, min: 1, max: centres);
-        string[] runs = RunNames(root.Section("concurrent"), read, options.Name);
-        IReadOnlyList<FleetSite> fleet = FleetReader.Read(root);
-        IReadOnlyList<AvailabilityChange> trace =
-            FleetReader.ReadTrace(root.Section("devices"), read.Devices, centres, baseDirectory, traces ?? new());
-        HashSet<int> absent = AvailabilityTrace.FindDownAtStart(trace);
-        absent.UnionWith(Enumerable.Range(0, fleet.Count).Where(site => !fleet[site].IsUpAt(TimeSpan.Zero)));
+        ClusterOptions read = overrides.ChooseFaults(ReadStated(root, options, baseDirectory, overrides));
+        (IReadOnlyList<FleetSite> fleet, int initial) = (read.Fleet.Sites, read.Membership?.Initial ?? centres);
+        HashSet<int> absent = AvailabilityTrace.FindDownAtStart(read.Devices.Trace);
+        absent.UnionWith(Enumerable.Range(0, fleet.Count).Where(site => !fleet[site].Machine.IsUpAt(TimeSpan.Zero)));
+        absent.UnionWith(read.Cues.Where(cue => cue.IsLateJoin).Select(cue => cue.Site));
         int present = Math.Max(1, initial - absent.Count(site => site < initial));
+        bool isNamed = fleet.Count > 0 || read.Cues.Any(cue => cue.Kind != CueKind.KillLeader);
         var cluster = read with
         {
-            Fleet = read.Fleet with { Sites = fleet },
-            Run = WithMembersMin(root, options, present, read.OnDemand, isNamed: fleet.Count > 0) with
+            Run = WithMembersMin(root, options, present, read.OnDemand, isNamed) with
             {
                 // Without link faults, only an ended process is silent, and a real cluster does not wait for one.
                 AdaptiveTimeouts = HasLinkFaults(read) ? options.Run.AdaptiveTimeouts : AdaptiveTimeouts.None,
             },
             Client = read.OnDemand ? options.Clients with { HeartbeatInterval = TimeSpan.Zero } : options.Clients,
-            Devices = read.Devices with { Trace = trace },
-            Membership = initial == centres && read.Membership!.LeaveShare == 0 ? null : read.Membership! with { Initial = initial },
-            Faults = FaultsOf(root.Section("faults").SectionList("script"), read, runs, centres, options.Seed),
             Leadership = (read.Seeds == 1 ? AloneLease : new LeadershipOptions()) with { ResignedWait = read.Leadership.ResignedWait, ResignedWaitMax = TimeSpan.FromHours(1) },
             // Asynchronous runs must retain more models, because new versions can be created faster than a site downloads one.
             ModelsKept = options.Run.Versions is null ? ModelsKeptOfRounds : ModelsKeptOfVersions,
@@ -65,6 +59,30 @@ internal static class ScenarioReader
         ClusterOptions cluster = Read(root, options with { Run = allSites }, baseDirectory);
         HostSettings.RejectUnknown(root);
         return cluster with { Run = cluster.Run with { StartsWithMembersMin = false } };
+    }
+
+    private static ClusterOptions ReadStated(
+        ConfigSection root, FederationOptions options, string baseDirectory, ScenarioOverrides overrides)
+    {
+        int centres = options.Data.Centres;
+        ClusterOptions read = ScenarioSettings.Section.Read(root, ScenarioSettings.Defaults);
+
+        // This setting is validated here because its upper bound, the number of sites, is not known earlier.
+        int initial = root.Section("membership").Int("initial", centres, min: 1, max: centres);
+        string[] runs = RunNames(root.Section("concurrent"), read, options.Name);
+        bool hasAllThroughout = initial == centres && read.Membership!.LeaveShare == 0;
+        return read with
+        {
+            Fleet = read.Fleet with { Sites = FleetReader.Read(root, options) },
+            Devices = read.Devices with
+            {
+                Trace = FleetReader.ReadTrace(root.Section("devices"), read.Devices, centres, baseDirectory, overrides.Traces),
+            },
+            Membership = hasAllThroughout ? null : read.Membership! with { Initial = initial },
+            Faults = FaultsOf(root.Section("faults").SectionList("script"), read, runs, centres, options.Seed),
+            Cues = overrides.Cues,
+            Vanish = read.Vanish with { Interval = overrides.VanishInterval },
+        };
     }
 
     private static bool HasLinkFaults(ClusterOptions cluster) =>

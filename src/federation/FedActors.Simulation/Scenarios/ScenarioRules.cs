@@ -27,7 +27,7 @@ internal static class ScenarioRules
                 + "membership.on-demand.")
             .Refuse("membership.initial or sites that leave", cluster.Membership is not null, Stateless)
             .Refuse("fleet with late joiners or outages",
-                cluster.Fleet.Sites.Any(site => site.Joins > TimeSpan.Zero || site.Outages.Count > 0), Stateless)
+                cluster.Fleet.Sites.Any(site => !site.Machine.IsAlwaysUp), Stateless)
             .Refuse("faults.script with faults of sites", cluster.Faults.Any(fault => fault.Kind.StrikesCentre()), Stateless)
             .Refuse("aggregation.encryption", run.Encryption is not null, Stateless)
             .Refuse("run.late = carry", run.Late == LateUpdatePolicy.Carry, Stateless)
@@ -41,7 +41,7 @@ internal static class ScenarioRules
                 $"found {runs} concurrent runs, but regions take part in one run at a time; remove the concurrent runs or "
                 + "cluster.regions.")
             .Refuse("fleet", cluster.Fleet.Sites.Count > 0,
-                "named sites cannot be divided among simulated regions; remove cluster.regions.")
+                "named sites, and nodes with node.emulate, cannot be divided among simulated regions; remove cluster.regions.")
             .Refuse("cluster.regions above run.cohort", cluster.Regions > Math.Min(options.Data.Centres, run.CohortSize),
                 $"found {cluster.Regions}, but each region needs at least one selected site, and run.cohort selects "
                 + $"{run.CohortSize} of {options.Data.Centres} sites; use fewer regions or a larger cohort.");

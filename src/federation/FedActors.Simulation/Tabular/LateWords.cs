@@ -44,7 +44,7 @@ internal static class LateWords
 
     private static TimeSpan FindArrival(ClusterOptions cluster, int site) =>
         cluster.Membership is { } late && site >= late.Initial ? late.JoinsFrom
-            : cluster.Devices.Sites.GetValueOrDefault(site)?.Joins ?? TimeSpan.Zero;
+            : cluster.Devices.Sites.GetValueOrDefault(site)?.Machine.Joins ?? TimeSpan.Zero;
 
     /// <summary>Returns the words that reach the default disclosure threshold in a site's training rows.</summary>
     private static IEnumerable<NewWord> ListWords(FederatedTask task, Schema schema, int site)

@@ -15,6 +15,9 @@ internal sealed class BatchLimits(Action<string> warn)
     /// <summary>Returns a site's <c>trainer.batch-max</c>.</summary>
     public Func<int, int?> FindStated { get; set; } = _ => null;
 
+    /// <summary>Returns the bytes of a site's simulated or emulated device, which its trainer then enforces.</summary>
+    public Func<int, long?> FindMemory { get; set; } = _ => null;
+
     /// <summary>Returns null if the site has no limit.</summary>
     public int? Find(int site) => _limits.GetValueOrDefault(site) ?? FindStated(site);
 

@@ -8,6 +8,9 @@ internal sealed record CallerProgram(Func<string, ITrainerProgram> Create, Func<
 {
     /// <summary>The value of <c>training.device</c>.</summary>
     public string Device { get; init; } = "cpu";
+
+    /// <summary>Receives the site's index and the exception of a training task, instead of <see cref="Failed"/>.</summary>
+    public required Action<int, Exception> TaskFailed { get; init; }
 }
 
 /// <summary>
@@ -59,7 +62,12 @@ internal sealed class DirectTrainer : TrainerWorker
         catch (Exception error) when (error is not OperationCanceledException || !cancellation.IsCancellationRequested)
         {
             // The site repeats such a task without freezing or with smaller batches. A mistake in the code then fails again.
-            throw task.FreezesStatistics || error.IsLackOfMemory() ? Wrap(error) : Report(error);
+            if (!task.FreezesStatistics && !error.IsLackOfMemory())
+            {
+                _caller.TaskFailed(task.Centre, error);
+            }
+
+            throw Wrap(error);
         }
     }
 

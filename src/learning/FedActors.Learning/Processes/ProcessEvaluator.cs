@@ -78,7 +78,7 @@ internal sealed class ProcessEvaluator(TrainerProcesses processes, int centre, E
     /// </summary>
     private (Evaluation Measured, ScoreCounts? Scores) Pooled(ReadOnlyMemory<float> model, bool wantsAnswers)
     {
-        if (centre >= 0 || examples is not null || !processes.Ready.TestsPerSite)
+        if (centre >= 0 || isTraining || examples is not null || !processes.Ready.TestsPerSite)
         {
             return Ask(centre, model, wantsAnswers);
         }

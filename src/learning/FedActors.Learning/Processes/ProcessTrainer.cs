@@ -14,7 +14,7 @@ internal sealed class ProcessTrainer(TrainerProcesses processes, int centre, Exa
     /// <summary>Whether the user's loop may take smaller batches than the run's, and has not shown them yet.</summary>
     public bool IsBatchUnknown => processes.Ready.MayHaveLoader && !processes.Scoring.HasTrained(centre);
 
-    private long Declared => processes.ExamplesMax ?? examples?.Count ?? processes.Ready.Examples[centre];
+    private long Declared => processes.ExamplesMax ?? examples?.Count ?? processes.CountOwnExamples(centre);
 
     public TrainingOutcome Train(TrainingTask task, ReadOnlySpan<float> model, Span<float> update, CancellationToken cancellation)
     {
@@ -154,6 +154,7 @@ internal sealed class ProcessTrainer(TrainerProcesses processes, int centre, Exa
             Epochs = local.Epochs,
             BatchSize = local.BatchSize,
             BatchMax = processes.Limits.Find(centre),
+            MemoryMax = processes.Limits.FindMemory(centre),
             LearningRate = local.LearningRate,
             Momentum = local.Momentum,
             WeightDecay = local.GradientOnly ? 0 : local.WeightDecay,

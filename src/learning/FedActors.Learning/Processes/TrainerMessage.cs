@@ -304,6 +304,10 @@ public static class TrainerMessage
         [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
         public int? BatchMax { get; init; }
 
+        /// <summary>The bytes that a step's tensors may take on a simulated or emulated device; null for no limit.</summary>
+        [JsonInclude, JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+        internal long? MemoryMax { get; init; }
+
         /// <summary>The learning rate.</summary>
         public required double LearningRate { get; init; }
 

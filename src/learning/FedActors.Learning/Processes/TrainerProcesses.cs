@@ -7,6 +7,9 @@ namespace FedActors.Learning.Processes;
 /// </summary>
 internal sealed class TrainerProcesses : IDisposable
 {
+    /// <summary>The index that stands for the examples of all sites together.</summary>
+    public const int AllSites = -1;
+
     // The identifying number of the temporary example set. Each temporary set replaces the previous one.
     private const int Passing = int.MaxValue;
 
@@ -183,7 +186,12 @@ internal sealed class TrainerProcesses : IDisposable
         }
     }
 
-    public string NameOf(int centre) => (_start.IsAlone ? _start.Site : null) ?? $"{new ClientId(centre)}";
+    public static string NameSite(int centre) => centre == AllSites ? "all sites" : $"{new ClientId(centre)}";
+
+    public string NameOf(int centre) => (_start.IsAlone ? _start.Site : null) ?? NameSite(centre);
+
+    /// <summary>Returns the number of training examples that the trainer has loaded itself.</summary>
+    public long CountOwnExamples(int centre) => centre == AllSites ? Ready.Examples.Sum() : Ready.Examples[centre];
 
     /// <summary>Logs a warning about metrics locally, once per distinct message.</summary>
     /// <param name="toOutput">

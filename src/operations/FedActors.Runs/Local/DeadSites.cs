@@ -5,5 +5,5 @@ internal static class DeadSites
 {
     public static bool Contains(IEnumerable<FleetSite> fleet, string site, TimeSpan now) => fleet
         .Where(each => each.Name.Equals(site, StringComparison.OrdinalIgnoreCase))
-        .Any(each => each.Outages.Any(outage => outage.Until is null && outage.Contains(now)));
+        .Any(each => each.Machine.Outages.Any(outage => outage.Until is null && outage.Contains(now)));
 }

@@ -1,8 +1,8 @@
-namespace FedActors.Node.Sessions;
+namespace FedActors.Federation.Tasks;
 
 /// <summary>
 /// Makes a node that is unable to do its tasks leave the run. Every kind of run then treats the site as absent, and the site's
-/// decision tells the cause.
+/// decision tells the cause. Simulated sites follow the same rule.
 /// </summary>
 /// <param name="answersQueries">Whether one declined task would cost all sites their answers, or end the run.</param>
 /// <param name="decline">Ends the step and declines the run. From then on, the session sends nothing.</param>
