@@ -35,7 +35,7 @@ internal sealed class DeviceMemory : IDisposable
             return null;
         }
 
-        long gradientBytes = tensors.Trained.Sum(trained => CountBytes(trained.Tensor));
+        long gradientBytes = tensors.Trained.Where(each => each.Tensor.requires_grad).Sum(each => CountBytes(each.Tensor));
         var memory = new DeviceMemory(bytesMax, network.Module, gradientBytes * (1 + CountOptimiserVectors(task, network)));
         memory.RequireRoom();
 
