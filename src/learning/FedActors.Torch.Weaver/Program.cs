@@ -12,6 +12,7 @@ GroupNormDefaults.Initialise(module);
 LoaderCall.Insert(module);
 LinearObserver.Insert(module);
 DisposedTensors.ThrowTyped(module);
+TensorObserver.Insert(module);
 int changed = HandleOwners.KeepAlive(module);
 Directory.CreateDirectory(Path.GetDirectoryName(Path.GetFullPath(to))!);
 module.Write(to);
