@@ -99,7 +99,10 @@ internal sealed class Election(AutomaticTraining may, TrainingControl control, i
     /// <param name="loss">The earlier model's loss at the other sites.</param>
     private double EstimateHarm(Finalist later, Finalist earlier, double loss)
     {
-        int[] unheard = [.. earlier.Cohort.Except(later.Scores.SelectMany(score => score.Sites)).Intersect(control.MissingSites)];
+        // A stand-in cannot show that a class was forgotten, so that doubt outlasts the site's absence.
+        int[] unheard = later.ForgetsClass
+            ? [.. earlier.Cohort.Except(later.Cohort)]
+            : [.. earlier.Cohort.Except(later.Scores.SelectMany(score => score.Sites)).Intersect(control.MissingSites)];
         if (!may.Protects)
         {
             return 0;
@@ -108,7 +111,7 @@ internal sealed class Election(AutomaticTraining may, TrainingControl control, i
         if (unheard is [])
         {
             // A layer that was fitted to an absent site's sums has its classes, although that site has not scored it.
-            double lost = (double)(control.Protection?.Classes?.Count ?? 0) / (control.Classes?.Count ?? 1);
+            double lost = (double)(control.Protection?.Classes?.Count ?? 1) / (control.Classes?.Count ?? 1);
             return earlier.IsFitted && later.ForgetsClass ? lost * EstimateForgetting(loss) : 0;
         }
 

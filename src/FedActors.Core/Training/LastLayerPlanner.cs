@@ -46,13 +46,14 @@ internal sealed class LastLayerPlanner(RunOptions options, Func<ClientId, Capabi
 
         int round = plan.Round.Value;
         int[] held = [.. sites.SelectMany(site => site!.Classes ?? []).Where(label => label is >= 0 and < Capabilities.ClassesMax).Distinct()];
-        if (ChooseReturn(control, fitting, held, round) is { } back)
+        bool hasNewcomer = control.ArrivedAt > Math.Max(fitting.SummedIn, control.Return?.Round ?? 0);
+        if (hasNewcomer && ChooseReturn(control, fitting, held, round) is { } back)
         {
             return control with { LastLayer = fitting with { Series = null }, Return = back };
         }
 
-        SumSeries? series = control.ArrivedAt == round ? null : fitting.Series;
-        series ??= Begin(control, fitting, held, round);
+        SumSeries? series = hasNewcomer ? null : fitting.Series;
+        series ??= Begin(control, hasNewcomer ? fitting with { Due = round } : fitting, held, round);
         bool hasLayer = series is not null && FindLayer(fitting, series) is not null;
         return control with { LastLayer = fitting with { Series = hasLayer ? series : null } };
     }
@@ -142,9 +143,9 @@ internal sealed class LastLayerPlanner(RunOptions options, Func<ClientId, Capabi
         }
 
         // The same sites would give the same fit again if nothing but the last layer is trained.
-        bool mayDiffer = fitting.Last is null || options.Shape!.Tensors.Count > 2;
-        bool isDue = control.ArrivedAt == round || (mayDiffer && round >= fitting.Due);
-        return isDue && classes.Length > 1 && classes.Length == held.Length ? new SumSeries(round, classes, Sums: null) : null;
+        bool repeats = options.Shape!.Tensors.Count == 2 && fitting.Last?.Round >= (control.ArrivedAt ?? 0);
+        bool hasAllClasses = classes.Length > 1 && classes.Length == held.Length;
+        return round >= fitting.Due && !repeats && hasAllClasses ? new SumSeries(round, classes, Sums: null) : null;
     }
 
     /// <summary>
@@ -159,8 +160,7 @@ internal sealed class LastLayerPlanner(RunOptions options, Func<ClientId, Capabi
         }
 
         int[] absent = [.. (control.Classes ?? []).Except(held)];
-        bool hasNewcomer = control.ArrivedAt == round && held.Except(fit.Series.Classes).Any();
-        return hasNewcomer && absent is not [] && !absent.Except(fit.Series.Classes).Any()
+        return held.Except(fit.Series.Classes).Any() && absent is not [] && !absent.Except(fit.Series.Classes).Any()
             ? new ModelReturn(round, fit.Round, fit.Model, ReturnCause.AbsentClasses)
             : null;
     }
