@@ -5,7 +5,7 @@ using Layer = TorchSharp.torch.nn.Module<TorchSharp.torch.Tensor, TorchSharp.tor
 
 namespace FedActors.Bench.Deep;
 
-/// <summary>Two networks on which no rule was chosen. plain_fedavg.py has the same layers in PyTorch.</summary>
+/// <summary>A MobileNet block and a transformer. plain_fedavg.py has the same layers in PyTorch.</summary>
 internal static class AsideNetworks
 {
     public static readonly DeepTask Transformer =

@@ -13,28 +13,33 @@ internal sealed class DeepNetworksBench(BenchReport report, DeepSelection select
 {
     private const double PointsLostMax = 3, LossExcessMax = 5, ExcusedShareMax = 0.2;
 
+    private static readonly ImageSet Fashion = new("fashion-mnist", BenchData.FindFashionMnist);
+    private static readonly ImageSet Digits = new("mnist", BenchData.FindMnist);
+
     // These networks were used to choose the rules.
     private static readonly Entry[] Networks =
     [
-        new("resnet", images => DeepTask.CreateResNet(images!.Draw), NeedsImages: true),
+        new("resnet", images => DeepTask.CreateResNet(images!.Draw), Fashion),
         new("unet", _ => DeepTask.UNet),
         new("lstm", _ => DeepTask.Lstm),
         new("signals", _ => DeepTask.Signals),
-        new("frozen", images => DeepTask.CreateFrozenBase(images!.Draw), NeedsImages: true),
+        new("frozen", images => DeepTask.CreateFrozenBase(images!.Draw), Fashion),
     ];
 
     private static readonly Entry[] SetAside =
     [
-        new("mobilenet", images => AsideNetworks.CreateMobileNet(images!.Draw), NeedsImages: true),
+        new("mobilenet", images => AsideNetworks.CreateMobileNet(images!.Draw), Fashion),
         new("transformer", _ => AsideNetworks.Transformer),
     ];
 
-    private static readonly string[] ClassifierNames = ["resnet", "signals", "frozen", "mobilenet"];
+    private static readonly Entry[] AtUnequalNodes =
+    [
+        Networks[0],
+        new("digits", images => NewNetworks.CreateDigits(images!.Draw), Digits),
+        new("motifs", _ => NewNetworks.CreateMotifs()),
+    ];
 
     private static readonly string[] LostData = ["sites-departed", "model-predates-join"];
-
-    private readonly Func<int, FashionImages>? _images =
-        BenchData.FindFashionMnist() is { } folder ? FashionImages.Load(folder) : null;
 
     private readonly List<(bool IsCostly, bool IsNamed)> _faultDraws = [];
     private readonly List<RunFinding> _alikeFindings = [];
@@ -45,10 +50,9 @@ internal sealed class DeepNetworksBench(BenchReport report, DeepSelection select
 
     public static void RunUnequal(BenchReport report)
     {
-        Entry[] classifiers = [.. Networks.Concat(SetAside).Where(entry => ClassifierNames.Contains(entry.Name))];
-        DeepSelection selection = Prepare(report, classifiers);
+        DeepSelection selection = Prepare(report, AtUnequalNodes);
         var bench = new UnequalNodesBench(report, selection);
-        new DeepNetworksBench(report, selection).MeasureEach(classifiers, bench.Measure);
+        new DeepNetworksBench(report, selection).MeasureEach(AtUnequalNodes, bench.Measure);
         bench.Conclude();
     }
 
@@ -75,13 +79,14 @@ internal sealed class DeepNetworksBench(BenchReport report, DeepSelection select
     {
         foreach (Entry entry in networks.Where(entry => selection.Has(entry.Name)))
         {
-            if (entry.NeedsImages && _images is null)
+            Func<int, MnistImages>? images = entry.Images?.Find() is { } folder ? MnistImages.Load(folder) : null;
+            if (entry.Images is not null && images is null)
             {
-                report.Skip(entry.Name, "there is no fashion-mnist under FEDACTORS_DATA");
+                report.Skip(entry.Name, $"there is no {entry.Images.Name} under FEDACTORS_DATA");
                 continue;
             }
 
-            measure(seed => entry.Create(_images?.Invoke(seed)));
+            measure(seed => entry.Create(images?.Invoke(seed)));
         }
     }
 
@@ -199,5 +204,7 @@ internal sealed class DeepNetworksBench(BenchReport report, DeepSelection select
         report.Ours($"{task.Name}: bytes of an update over the trained tensors", update / trained, "times", atMost: 1.1);
     }
 
-    private sealed record Entry(string Name, Func<FashionImages?, DeepTask> Create, bool NeedsImages = false);
+    private sealed record Entry(string Name, Func<MnistImages?, DeepTask> Create, ImageSet? Images = null);
+
+    private sealed record ImageSet(string Name, Func<string?> Find);
 }

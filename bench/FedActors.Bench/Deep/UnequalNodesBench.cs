@@ -44,6 +44,7 @@ internal sealed class UnequalNodesBench(BenchReport report, DeepSelection select
         public void Measure(UnequalTrial[] trials, List<double> faultCosts)
         {
             Add("equal machines", [.. trials.Select(trial => trial.Calm.Accuracy)], "%");
+            Add("three rounds", [.. trials.Select(trial => trial.RunThreeRounds().Accuracy)], "%");
             if (Selection.HasPeers)
             {
                 MeasurePeers(trials);

@@ -16,6 +16,9 @@ internal sealed class UnequalTrial(DeepTrial draw, bool consents)
 
     public Outcome Calm => field ??= Run(Job);
 
+    /// <summary>The shortest run with a fit shows what the nearly untrained features are worth.</summary>
+    public Outcome RunThreeRounds() => Run(Job with { Rounds = 3 });
+
     public Outcome RunWithSlowHolder(double factor) => RunWithHolder(Job, site => site.SlowerBy(factor));
 
     public Outcome WaitForSlowHolder(double factor) => RunWithHolder(Job.With("run.deadline", "10h"), site => site.SlowerBy(factor));
@@ -43,7 +46,6 @@ internal sealed class UnequalTrial(DeepTrial draw, bool consents)
         }
 
         RunResult result = draw.Task.Simulate(job, draw.Sites, Prepare);
-        if (Environment.GetEnvironmentVariable("TRACE") is not null) Console.Error.WriteLine($"TRACE export {result.ModelRound}: " + string.Join(" ", result.Rounds.Select(r => $"{r.Number}{(r.Metrics.ContainsKey("train_steps") ? "" : "*")}/{r.Contributors.Count}={r.ValidationLoss:F2}")));
         return new Outcome(result, draw.Score(result), ScoreOwnClasses(result));
     }
 

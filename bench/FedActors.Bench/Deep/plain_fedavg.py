@@ -80,9 +80,26 @@ class Transformer(nn.Module):
         return self.head(tokens + functional.scaled_dot_product_attention(queries, keys, values, is_causal=True)).transpose(1, 2)
 
 
+def create_digit_cnn() -> nn.Module:
+    return nn.Sequential(
+        nn.Unflatten(1, (1, 14, 14)), nn.Conv2d(1, 8, 4, 2), nn.ReLU(), nn.Flatten(), nn.Linear(288, 40), nn.ReLU(),
+        nn.Linear(40, 10),
+    )  # fmt: skip
+
+
+class MotifCnn(nn.Module):
+    def __init__(self) -> None:
+        super().__init__()
+        self.tokens = nn.Embedding(8, 8)
+        self.layers = nn.Sequential(nn.Conv1d(8, 24, 4), nn.ReLU(), nn.AdaptiveMaxPool1d(1), nn.Flatten(), nn.Linear(24, 8))
+
+    def forward(self, rows: Tensor) -> Any:
+        return self.layers(self.tokens(rows.long()).transpose(1, 2))
+
+
 NETWORKS = {
     **{"resnet": ResNet, "unet": UNet, "lstm": Lstm, "signals": create_signal_cnn, "frozen": create_frozen_base},
-    **{"mobilenet": create_mobile_net, "transformer": Transformer},
+    **{"mobilenet": create_mobile_net, "transformer": Transformer, "digits": create_digit_cnn, "motifs": MotifCnn},
 }
 
 

@@ -57,7 +57,7 @@ internal static class Catalogue
             UnlikeLoopBench.Run),
         new("deep-networks", "five TorchSharp networks at unlike sites and with faults, beside pooled training and plain FedAvg",
             DeepNetworksBench.Run),
-        new("deep-aside", "the same for two networks on which no rule was chosen", DeepNetworksBench.RunSetAside),
+        new("deep-aside", "the same for a MobileNet block and a transformer", DeepNetworksBench.RunSetAside),
         new("deep-unequal", "slow, small and unreliable nodes with their own classes, with the default settings",
             DeepNetworksBench.RunUnequal),
         new("image-memory", "the memory of a node and its trainer with 50,000 images of 224 x 224", ImageMemoryBench.Run),

@@ -74,12 +74,15 @@ internal sealed class FinalistRecall(RunOptions options, Func<int, bool> permits
         control.LastLayer is { Failures: > 0, Last: { } fit } && round == fit.Round + 2
         && best.Round >= fit.Series.Began - 1 && best.Round < fit.Round;
 
-    /// <summary>Whether the model is from before a newcomer's arrival, and the others have not found a later one better.</summary>
+    /// <summary>Whether the model is from before a site came, and the others have not found a later one better.</summary>
     private bool NeedsScores(TrainingControl control, Finalist best, int[] asked, int round)
     {
         IReadOnlyList<ValidationScore> latest = control.Evidence!.Latest;
         bool isUnseen = latest.SelectMany(score => score.Sites).Intersect(asked).Except(best.Cohort).Any();
-        bool isDue = control.HasRecentJoin(round) && best.Round < control.ArrivedAt - 1;
+
+        // A site that returns is no newcomer, so the others must have measured the model's lead.
+        bool hasNewcomer = best.Round < control.ArrivedAt - 1;
+        bool isDue = control.HasRecentJoin(round) && best.Round < control.JoinedAt && (hasNewcomer || MeasureLead(best, latest) > 0);
 
         // A new fit takes the newcomer in, unless the sites distil an absent class instead.
         bool distils = options.Automatic!.Distils && control.Protection?.Classes is not null;
@@ -92,11 +95,14 @@ internal sealed class FinalistRecall(RunOptions options, Func<int, bool> permits
     /// Whether the model leads only because some of its sites have missed a few rounds, while the others prefer the latest one.
     /// Returning to it would discard their progress.
     /// </summary>
-    private static bool IsOvertaken(TrainingControl control, Finalist best, IReadOnlyList<ValidationScore> latest)
+    private static bool IsOvertaken(TrainingControl control, Finalist best, IReadOnlyList<ValidationScore> latest) =>
+        !best.PrecedesOverfitting && !control.KeepsModelOfAbsentSite && MeasureLead(best, latest) < 0;
+
+    /// <summary>Returns how far a finalist's loss is below the latest one; null if no sites have scored both.</summary>
+    private static double? MeasureLead(Finalist best, IReadOnlyList<ValidationScore> latest)
     {
         ValidationScore[] shared = [.. latest.Where(score => best.FindScore(score.Sites) is { IsStandIn: false })];
-        return shared is not [] && !best.PrecedesOverfitting && !control.KeepsModelOfAbsentSite
-            && ValidationScore.Pool(shared) < Election.PoolOn(best, shared);
+        return shared is [] ? null : ValidationScore.Pool(shared) - Election.PoolOn(best, shared);
     }
 
     /// <summary>A stated strategy or goal, a line search and the mean of shifts all rely on the present model.</summary>

@@ -147,6 +147,17 @@ public sealed class FinalistTests
     }
 
     [Theory]
+    [InlineData(false, 24)]
+    [InlineData(true, null)]
+    public void A_return_takes_the_run_back_only_to_a_model_whose_lead_was_measured(bool isMasked, int? recalled)
+    {
+        ScriptedTraining run = new ScriptedTraining(isMasked: isMasked) { Consenting = Four }.Play(10, Four, (_, _) => 1);
+        run.Play(20, Three, (_, round) => 0.2 + (0.01 * Math.Abs(round - 25))).Play(2, Four, (_, _) => 0.5);
+
+        Assert.Equal((recalled, recalled), (run.Recalled, run.Last!.Return?.To));
+    }
+
+    [Theory]
     [InlineData(false)]
     [InlineData(true)]
     public void A_returning_site_restores_the_finalist_that_the_others_had_replaced_at_its_expense(bool isMasked)

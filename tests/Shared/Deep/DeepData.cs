@@ -41,6 +41,8 @@ internal sealed class DeepData(Random random, Situation situation, int site)
         return possible[random.Next(possible.Length)];
     }
 
+    public double Draw(double least, double most) => least + ((most - least) * random.NextDouble());
+
     /// <summary>Returns what the site's instrument records.</summary>
     public float[] Record(IEnumerable<double> values)
     {
@@ -98,6 +100,4 @@ internal sealed class DeepData(Random random, Situation situation, int site)
         long[] letters = [.. Enumerable.Range(1, SmallLstm.Characters - 1).Select(letter => (long)letter)];
         return [.. Enumerable.Range(0, Words).Select(_ => random.GetItems(letters, random.Next(2, 7)))];
     }
-
-    private double Draw(double least, double most) => least + ((most - least) * random.NextDouble());
 }

@@ -8,7 +8,7 @@ internal sealed record ModelReturn(
 {
     public string Describe() => $"the run goes back to the model of round {To}, " + Cause switch
     {
-        ReturnCause.Newcomer => "which has the lowest validation loss, so that a new site can score it",
+        ReturnCause.Newcomer => "which has the lowest validation loss, so that a site that it lacks can score it",
         ReturnCause.WorseFit => "because the last layer that was fitted to the sites' sums had a higher validation loss",
         _ => "which has the classes of an absent site, so that a new site can add its own",
     };

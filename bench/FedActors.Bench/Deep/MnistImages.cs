@@ -3,15 +3,15 @@ using Shared.Deep;
 
 namespace FedActors.Bench.Deep;
 
-/// <summary>Fashion-MNIST at half its resolution. No image is drawn twice, so training never sees a fresh one.</summary>
-internal sealed class FashionImages
+/// <summary>MNIST or Fashion-MNIST at half its resolution. No image is drawn twice, so training never sees a fresh one.</summary>
+internal sealed class MnistImages
 {
     private const int Side = 2 * SmallResNet.Side;
 
     private readonly float[] _pixels;
     private readonly Queue<int>[] _unused;
 
-    private FashionImages(float[] pixels, float[] labels, int seed)
+    private MnistImages(float[] pixels, float[] labels, int seed)
     {
         int[] order = [.. Enumerable.Range(0, labels.Length)];
         new Random(seed).Shuffle(order);
@@ -20,11 +20,11 @@ internal sealed class FashionImages
     }
 
     /// <summary>Reads the files once, and returns a source of shuffled images for each random seed.</summary>
-    public static Func<int, FashionImages> Load(string folder)
+    public static Func<int, MnistImages> Load(string folder)
     {
         float[] Read(string name) => IdxReader.Read(MnistFiles.Locate(folder, name)).Values;
         (float[] pixels, float[] labels) = (Read("t10k-images-idx3-ubyte"), Read("t10k-labels-idx1-ubyte"));
-        return seed => new FashionImages(pixels, labels, seed);
+        return seed => new MnistImages(pixels, labels, seed);
     }
 
     public DeepExample Draw(DeepData data)
