@@ -95,6 +95,24 @@ public sealed class StatusCommandTests
         static string RunLine(CentresSummary centres) => SeedStatusText.Render(Leading, Now, centres)[1];
     }
 
+    [Theory]
+    [InlineData(2, true)]
+    [InlineData(4, false)]
+    public void The_headline_has_no_score_of_fewer_sites_than_the_lines_below_it(int sitesBelow, bool isShown)
+    {
+        var centres = new CentresSummary
+        {
+            Centres = 4, TookPart = 4, CountedLeast = 7, CountedMost = 7, MeasuredOn = "test", MetricsCentres = 2,
+            Metrics = new ModelMetrics { Examples = 96, Accuracy = 0.503 }, NamedMetricsRound = 6, NamedMetricsSites = sitesBelow,
+            NamedMetrics = new Dictionary<string, double> { ["test_accuracy"] = 0.744 },
+        };
+
+        List<string> lines = SeedStatusText.Render(Leading, Now, centres);
+
+        Assert.Equal(isShown, lines[1].Contains("50.3 %", StringComparison.Ordinal));
+        Assert.Contains(lines, line => line.StartsWith("metrics: test_accuracy 0.744", StringComparison.Ordinal));
+    }
+
     [Fact]
     public void A_score_on_the_test_rows_of_the_seed_node_says_so()
     {

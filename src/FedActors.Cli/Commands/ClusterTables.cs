@@ -73,11 +73,12 @@ internal static class ClusterTables
             foreach (Network.Admin.RoundRow row in rounds)
             {
                 string[] bits = hasBits ? [$"{row.Attempt}", $"{row.UploadBits:0.#}/{row.DownloadBits}"] : [];
+                string counted = new UpdateCount(row.Accepted - row.Carried, row.Carried, row.Asked).Cell;
                 table.Add(
                 [
                     $"{row.Round}", Figures.Percent(row.EvaluatedAccuracy), Figures.Loss(row.EvaluatedLoss ?? row.TrainLoss),
                     .. named.Cells(row.NamedMetrics), $"{row.Asked}",
-                    row.Centres is { } centres ? $"{row.Accepted} ({centres} sites)" : $"{row.Accepted}", $"{row.Stragglers}",
+                    row.Centres is { } centres ? $"{counted} ({centres} sites)" : counted, $"{row.Stragglers}",
                     FittedTable.CountIfAny(row.Silent), $"{row.Dropouts}", Figures.Epsilon(row.Epsilon),
                     $"{(row.ClosedAt - row.StartedAt).TotalSeconds:0.000}",
                     $"{row.Epoch}", row.Model[..Math.Min(12, row.Model.Length)], .. bits,

@@ -97,7 +97,8 @@ internal sealed class ConcurrentSession(ParseResult parsed)
             {
                 case RunEvent.RoundCommitted when log.Rows[^1] is var row
                     && (row.Round == 1 || row.Round == rounds || row.Round % stride == 0):
-                    Line($"round {row.Round} of {rounds}  {Figures.Quality(row.Accuracy, row.Loss)}  counted {row.Counted}/{row.Asked}");
+                    Line($"round {row.Round} of {rounds}  {Figures.Quality(row.Accuracy, row.Loss)}  "
+                        + $"counted {row.Updates.Fraction}");
                     break;
                 case RunEvent.RoundFailed failed when log.Failures.Count <= LinesPerRun:
                     Line($"round {failed.Round.Value}, attempt {failed.Attempt} failed: {failed.Reason}");

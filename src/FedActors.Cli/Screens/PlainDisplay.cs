@@ -106,7 +106,8 @@ internal sealed class PlainDisplay
             (row.ValidationLoss is { } validated ? $"  validation loss {Figures.Loss(validated)}" : "") +
             (row.HasFittedLayer ? "  last layer fitted" : "") +
             (row.Named is null ? "" : $"  {MetricText.Named(row.NamedMetrics, "  ")}") +
-            $"  counted {row.Counted}{(row.Carried > 0 ? $"+{row.Carried}" : "")}/{row.Asked}{SiteEvents.Count(row.Stragglers, row.Silent, row.Dropouts)}  members {row.Members}{(row.Epsilon is { } epsilon ? $"  epsilon {Figures.Epsilon(epsilon)}" : "")}" +
+            $"  counted {row.Updates.Fraction}{SiteEvents.Count(row.Stragglers, row.Silent, row.Dropouts)}" +
+            $"  members {row.Members}{(row.Epsilon is { } epsilon ? $"  epsilon {Figures.Epsilon(epsilon)}" : "")}" +
             $"{time}  real {Figures.Seconds(row.WallSeconds)}{left}");
     }
 

@@ -194,7 +194,7 @@ internal static class RunEnding
         foreach (ReportedRound row in Figures.Spread(rows.Count, RowsMax).Select(i => rows[i]))
         {
             List<string> cells = [$"{row.Round}", Figures.Percent(row.Accuracy), Figures.Loss(row.Loss), $"{row.Asked}",
-                $"{row.Counted}{(row.Carried > 0 ? $"+{row.Carried}" : "")}", $"{row.Stragglers}",
+                row.Updates.Cell, $"{row.Stragglers}",
                 FittedTable.CountIfAny(row.Silent), $"{row.Dropouts}", $"{row.Members}", Figures.Seconds(row.WallSeconds)];
             if (isPrivate)
             {

@@ -90,7 +90,7 @@ internal sealed class RunStatusText(RunStatus run, CentresSummary? sites = null,
         }
 
         bool prefersReports = run.Accuracy is null || (run.Phase == RunPhase.Ended && !roundsAreTested);
-        if (sites is { Metrics: { } metrics, Summary: null, IsScoring: false } && prefersReports)
+        if (sites is { Metrics: { } metrics, Summary: null, IsScoring: false } && prefersReports && !HasWiderScores(sites))
         {
             string scores = metrics.Accuracy is { } share ? $"accuracy {Figures.Percent(share)}" : MetricText.Line(metrics);
             return $"{scores} on {SiteScoreText.JudgedOn(sites, metrics)}";
@@ -104,6 +104,10 @@ internal sealed class RunStatusText(RunStatus run, CentresSummary? sites = null,
         string? rows = MetricText.RowsOfRound(run.MeasuredOn ?? "train", null);
         return $"{SiteScoreText.Headline(run.Accuracy, run.Loss, isOfCentres: false, rows)}, {NameMeasuredModel()}";
     }
+
+    /// <summary>Whether a line below the headline covers more sites than have reported on the newest model so far.</summary>
+    private bool HasWiderScores(CentresSummary reported) =>
+        reported.MetricsCentres < Math.Max(reported.NamedMetricsSites ?? 0, run.Measured?.TestedSites ?? 0);
 
     /// <summary>Sites evaluate the model that a round starts from, and measure the training loss during the round.</summary>
     private string NameMeasuredModel()

@@ -32,6 +32,7 @@ public sealed class Round
     public double? TrainingLoss { get; init; }
 
     /// <summary>The loss on the rows that the sites hold out to decide when to stop; null if the run has none.</summary>
+    /// <remarks>It is also null in a round that lacks a site's loss, because means over different sites do not compare.</remarks>
     public double? ValidationLoss { get; init; }
 
     /// <summary>The round of the earlier model from which training continues; null if this round's own step stands.</summary>
@@ -83,11 +84,9 @@ public sealed class Round
     public override string ToString()
     {
         string loss = TrainingLoss is null ? "" : $", training loss {TrainingLoss:G4}";
-
-        // A late update answers the task of an earlier round.
-        int asked = _row is null
-            ? Contributors.Count + Stragglers.Count + Dropouts.Count + Refused.Count
-            : Math.Max(_row.Asked, _row.Accepted + _row.Stragglers + _row.Silent + _row.Dropouts + _row.Refused);
-        return $"round {Number}: {Figures.Count(_row?.Accepted ?? Contributors.Count, "update")} of {asked}{loss}";
+        UpdateCount updates = _row is null
+            ? new(Contributors.Count, Carried: 0, Contributors.Count + Stragglers.Count + Dropouts.Count + Refused.Count)
+            : new(_row.Accepted - _row.Carried, _row.Carried, _row.Asked);
+        return $"round {Number}: {updates.Describe()}{loss}";
     }
 }

@@ -140,7 +140,7 @@ internal sealed class RoundHistory
             record.Round.Value, (record.ClosedAt - record.StartedAt).TotalSeconds, record.Cohort.Count, record.Accepted.Count, record.Metrics.Loss, record.Metrics.Accuracy, record.Best?.By, record.Metrics.Measure,
             record.Metrics.EvaluatedLoss is not null)
         {
-            Carried = record.Accepted.Count(update => update.Key.Round != record.Round || update.Key.Attempt != record.Attempt),
+            Carried = record.Carried,
             Named = record.Metrics.ValidationLoss is not { } loss ? record.Metrics.Named
                 : [.. record.Metrics.Named ?? [], new(MetricGoal.Validation.Name, MetricKind.Mean, loss, 1)],
         };

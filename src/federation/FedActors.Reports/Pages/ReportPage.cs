@@ -47,9 +47,14 @@ internal sealed class ReportPage(ReportContents contents)
                 isScore: by is "auc" or "f1" or "r2" or "precision" or "recall");
         }
 
+        // The charts above may have shown a score that the user's code has measured.
+        bool hasAccuracy = labels.Any(label => label is "test_accuracy" or "train_accuracy");
+        bool hasLoss = labels.Contains("test_loss") || contents.Rows.Any(row => row.ValidationLoss is not null);
+        string period = Summary.Accuracy is null ? "in this run" : "for individual rounds";
         DrawCurves("Accuracy", row => row.Accuracy, value => Figures.Percent(value), isShare: true,
-            $"Accuracy was not measured {(Summary.Accuracy is null ? "in this run" : "for individual rounds")}.");
-        DrawCurves("Loss", row => row.Loss, value => Figures.Loss(value), isShare: false, "Loss was not measured in this run.");
+            hasAccuracy ? null : $"Accuracy was not measured {period}.");
+        DrawCurves("Loss", row => row.Loss, value => Figures.Loss(value), isShare: false,
+            hasLoss ? null : "Loss was not measured in this run.");
         DrawMetrics();
         DrawOutcomes();
         _html.Append(contents.Timeline is { } timeline ? TimelineSection.Draw(timeline) : "");
@@ -165,8 +170,10 @@ internal sealed class ReportPage(ReportContents contents)
         }
     }
 
+    /// <param name="absent">What to say if no round has the value; null for nothing.</param>
     private void DrawCurves(
-        string name, Func<ReportedRound, double?> value, Func<double, string> format, bool isShare, string absent, bool isScore = false)
+        string name, Func<ReportedRound, double?> value, Func<double, string> format, bool isShare, string? absent,
+        bool isScore = false)
     {
         ReportedRound[] rows = [.. contents.Rows.Where(row => value(row) is not null)];
         var byRound = new LineChart
@@ -178,7 +185,11 @@ internal sealed class ReportPage(ReportContents contents)
         string? right = byTime.Draw([.. rows.Select(row => (row.ClosedSeconds / TimeUnit.Seconds, value(row)!.Value))]);
         if (left is null || right is null)
         {
-            Section(name, $"<p class=\"soft\">{Text(absent)}</p>\n");
+            if (absent is not null)
+            {
+                Section(name, $"<p class=\"soft\">{Text(absent)}</p>\n");
+            }
+
             return;
         }
 

@@ -25,6 +25,9 @@ internal sealed record ReportedRound
     /// <summary>The number of late updates from earlier rounds that were included in this round's aggregate.</summary>
     public required int Carried { get; init; }
 
+    [JsonIgnore]
+    public UpdateCount Updates => new(Counted, Carried, Asked);
+
     /// <summary>The number of sites that were still working when the round closed.</summary>
     public required int Stragglers { get => field - Overdue.Sum; init; }
 

@@ -342,7 +342,7 @@ internal sealed class RunLog(Func<double> wallSeconds, int barsMax = 20_000)
 
     private ReportedRound RowOf(RoundRecord record, double startedSeconds, double closedSeconds)
     {
-        int carried = record.Accepted.Count(update => update.Key.Round != record.Round || update.Key.Attempt != record.Attempt);
+        int carried = record.Carried;
         return new ReportedRound
         {
             Round = record.Round.Value,

@@ -211,7 +211,8 @@ internal sealed class RunLines(ILogger log, Func<ClientId, string> nameOf, int r
         }
 
         _lastRoundLine = now;
-        int carried = record.Accepted.Count(update => update.Key.Round != record.Round || update.Key.Attempt != record.Attempt);
+        int carried = record.Carried;
+        var updates = new UpdateCount(record.Accepted.Count - carried, carried, record.Cohort.Count);
         RoundMetrics metrics = record.Metrics;
         double? accuracy = metrics.Accuracy, loss = metrics.Loss;
         double seconds = (record.ClosedAt - record.StartedAt).TotalSeconds;
@@ -231,7 +232,7 @@ internal sealed class RunLines(ILogger log, Func<ClientId, string> nameOf, int r
         string unsaid = _roundsUnsaid > 0 ? $"  ({Figures.Count(_roundsUnsaid, "round")} before it not shown)" : "";
         Say(LogLevel.Information, "round",
             $"round {round} of {roundsMax}  {Figures.Quality(accuracy, loss)}  {on}counted "
-            + $"{record.Accepted.Count - carried}{(carried > 0 ? $"+{carried}" : "")}/{record.Cohort.Count}{(record.CentresBehind is { } centres ? $" ({centres} sites)" : "")}{missing} "
+            + $"{updates.Fraction}{(record.CentresBehind is { } centres ? $" ({centres} sites)" : "")}{missing} "
             + $" nodes {_members}{spent}  {Figures.Seconds(seconds)}{named}{unsaid}",
             ("round", round), ("rounds", roundsMax), ("accuracy", accuracy), ("loss", loss), ("measuredOn", metrics.MeasuredOn), ("counted", record.Accepted.Count - carried), ("carried", carried),
             ("asked", record.Cohort.Count), ("late", record.Stragglers.Count), ("vanished", record.Dropouts.Count), ("declined", declined), ("refused", record.Refused.Count),

@@ -117,6 +117,9 @@ public sealed record RoundRecord
     /// <summary>Whether this round has no updates, and only widens the model for new classes or categories.</summary>
     internal bool IsGrowth => Added is [.., var latest] && latest.Round == Round.Value;
 
+    /// <summary>The number of accepted updates that answer the task of an earlier round or attempt.</summary>
+    internal int Carried => Accepted.Count(update => update.Key.Round != Round || update.Key.Attempt != Attempt);
+
     /// <summary>The round's privacy cost; null if the run has no client-level privacy.</summary>
     public PrivacyCharge? Privacy { get; init; }
 

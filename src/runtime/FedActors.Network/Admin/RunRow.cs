@@ -116,6 +116,10 @@ internal sealed record RoundRow(
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public int Silent { get; init; }
 
+    /// <inheritdoc cref="Core.Rounds.RoundRecord.Carried"/>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public int Carried { get; init; }
+
     /// <summary>The record calls every missed deadline a straggler. This moves those that an outage explains.</summary>
     public RoundRow Correct(IReadOnlyList<IncidentKind> overdue)
     {
@@ -130,6 +134,7 @@ internal sealed record RoundRow(
         record.Stragglers.Count, record.Dropouts.Count, record.Refused.Count, record.Metrics.TrainLoss, record.Metrics.EvaluatedLoss,
         record.Metrics.EvaluatedAccuracy, record.Metrics.UpdateNorm, record.NextModel.ToString(), record.Hash.ToString(), record.Privacy?.Epsilon, record.CentresBehind)
     {
+        Carried = record.Carried,
         Problem = record.Metrics.Problem,
         Pacing = record.Pacing,
         ValidationLoss = record.Metrics.ValidationLoss,
