@@ -7,8 +7,8 @@ import functools
 import sys
 from typing import Any, Callable, Iterator
 
+from . import _layer_inputs, _layers, _state, _statistics, _steps
 from . import _session as session
-from . import _layer_inputs, _state, _statistics, _steps
 from ._batches import SiteData, of_site
 from ._errors import ShareableError, describe_lack, warn_once
 from ._evaluation import Evaluator
@@ -71,6 +71,7 @@ def tasks(
         **trained.describe(),
         "has_tests": test is not None or evaluate is not None,
         "selects_rows": True,
+        "parameter_order": _layers.list_parameters(trained),
         "measures_statistics": bool(_statistics.list_layers(trained)),
         "measures_inputs": isinstance(trained, TorchModel),
         # Only the first rank of torchrun has a pipe.
@@ -141,7 +142,8 @@ def tasks(
         if kind != TRAIN:
             continue
         with _statistics.freeze(trained, task._steps_taken) if text.get("freezes_statistics") else contextlib.nullcontext():
-            yield task
+            with _layers.freeze(trained, text.get("frozen")):
+                yield task
         try:
             fields = trained.finish()
             answer, result = task._end()

@@ -237,4 +237,5 @@ class Task:
         weight, loss = self._weight(), self._loss / self._losses if self._losses else None
         reports = self._reports.answer(weight / session.rank_count)
         loops = {"late_batches": self._late_batches, "ignores_held_out": not self._batches, "largest_batch": self._largest_batch}
+        loops["ignores_batch_size"] = not self._batches and "batch_size" not in self._read
         return {"examples": weight, "steps": steps or 1, "loss": loss, **self._stopped, **loops, **reports}, numbers

@@ -30,16 +30,17 @@ public sealed partial class ExitTests
         [typeof(AggregatorMessage.Hello)] = "Capabilities Examples IsTransferring Region Working",
         [typeof(AggregatorMessage.Goodbye)] = "",
         [typeof(AggregatorMessage.TaskAccepted)] = "Key",
-        [typeof(AggregatorMessage.TaskDeclined)] = "IsSpent Key OpenedSums Reason",
+        [typeof(AggregatorMessage.TaskDeclined)] = "IsSpent Key LacksMemory OpenedSums Reason",
         [typeof(AggregatorMessage.Secured)] = "Key Reply",
         [typeof(AggregatorMessage.UpdateReady)] = "Key Note",
         [typeof(Capabilities)] = "AdaptsEncoding Classes Code Cores DownloadBytesPerSecond ExamplesPerClass HasApprovedEpochs "
             + "MasksMetrics MemoryBytes OtherVersions PermitsChangedSites PermitsOwnSums RefusesChangedSites "
             + "Trainers UploadBytesPerSecond UploadsMin",
         [typeof(UpdateNote)] =
-            "Body Check Examples GlobalAccuracy GlobalLoss HasMetricProblem InputTag Metrics Region "
+            "Body Check Examples GlobalAccuracy GlobalLoss HasMetricProblem InputTag Limit Metrics Region "
             + "Score Seal Steps TrainLoss WithinClip",
         [typeof(FedActors.Core.Payloads.UpdateCheck)] = "IsFaulty IsUnbounded Size",
+        [typeof(FedActors.Core.Payloads.MemoryLimit)] = "BatchMax IsStated Layers",
         [typeof(NamedMetric)] = "Count IsOfTraining Kind Name Total",
         [typeof(SiteScore)] = "By Value",
         [typeof(CentreReport)] = "Accuracy Loss Metrics PersonalAccuracy PersonalLoss Round Rows Scores",

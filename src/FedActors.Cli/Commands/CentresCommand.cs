@@ -34,8 +34,8 @@ internal static class CentresCommand
             {
                 table.Add([row.Name ?? $"{row.Centre}", Figures.Percent(row.Accuracy), Figures.Loss(row.Loss), .. named.Cells(row.NamedMetrics), MetricText.Auc(row.Metrics),
                     (row.TestRows ?? row.Metrics?.Examples) is { } rows ? $"{rows}" : "-", Figures.Percent(row.PersonalAccuracy), Figures.Loss(row.PersonalLoss),
-                    row.Round is { } round ? $"{round}" : "-", $"{row.Asked}", $"{row.Counted}", $"{row.Missed}",
-                    $"{row.Refused}",
+                    row.Round is { } round ? $"{round}" : "-", $"{row.Asked}", $"{row.Counted}",
+                    $"{centres.CountMissed(row)}", $"{row.Refused}",
                     Figures.Percent(shares.GetValueOrDefault(row.Centre)?.DataShare),
                     Figures.Percent(shares.GetValueOrDefault(row.Centre)?.WorkShare),
                     SiteEvents.NameKinds(shares.GetValueOrDefault(row.Centre))]);

@@ -142,14 +142,22 @@ internal sealed record CentresSummary
     {
         Dictionary<int, IReadOnlyList<SiteEvent>> events =
             (shares ?? []).Where(site => site.Events is not null).ToDictionary(site => site.Centre, site => site.Events!);
+
+        // The account of a training also knows the sites that have failed or declined before their first session.
+        bool lacksSites = shares is [{ Gave: not null }, ..] && shares.Count > Centres;
         return this with
         {
+            Centres = lacksSites ? shares!.Count : Centres,
+            CountedLeast = lacksSites ? 0 : CountedLeast,
             Participation = shares,
             Rows = [.. Rows.Select(row => events.GetValueOrDefault(row.Centre) is { } own ? row.Correct(own) : row)],
         };
     }
 
     public SiteShare? FindShare(int centre) => Participation?.FirstOrDefault(site => site.Centre == centre);
+
+    /// <summary>Returns the rounds that a site has missed. Without an account, only its missed tasks are known.</summary>
+    public int CountMissed(CentreRow row) => FindShare(row.Centre)?.Missed ?? row.Missed;
 
     /// <summary>Drops the scores of sites that left before they could score the exported model, if any other site has.</summary>
     public CentresSummary KeepFinalScores()

@@ -275,6 +275,13 @@ internal sealed class RunLifecycle
             failures[verdict.Site] = failure;
             Record = Record with { Failures = failures };
         }
+
+        IReadOnlyList<string> unable = Record.Unable ?? [];
+        bool hasFailed = verdict.Failure is not null;
+        if (verdict.Objects && unable.Contains(verdict.Site) != hasFailed)
+        {
+            Record = Record with { Unable = hasFailed ? [.. unable, verdict.Site] : [.. unable.Except([verdict.Site])] };
+        }
     }
 
     private void NoteConsent(string site, bool consents)

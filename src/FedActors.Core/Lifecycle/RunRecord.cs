@@ -43,6 +43,10 @@ internal sealed record RunRecord(string Name, RunKind Kind)
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyDictionary<string, NodeFailure>? Failures { get; init; }
 
+    /// <summary>The sites whose latest objection was a failure, and not a decision; null until there is one.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<string>? Unable { get; init; }
+
     /// <summary>The sites that have accepted the run and not withdrawn; null until one has, and without a project.</summary>
     public IReadOnlyList<string>? Accepted { get; init; }
 

@@ -101,7 +101,8 @@ internal sealed class RunSites(RunPlan plan)
             return null;
         }
 
-        IEnumerable<string> missing = Eligible.Except(here).Where(site => !IsLost(site)).Order(StringComparer.Ordinal);
+        IEnumerable<string> missing =
+            Eligible.Except(here).Where(site => !IsLost(site) || HasFailed(site)).Order(StringComparer.Ordinal);
         return new ShortStart(here.Length, [.. missing.Take(NamedMax)]);
     }
 
@@ -128,7 +129,9 @@ internal sealed class RunSites(RunPlan plan)
             && Eligible.Where(Roster.Connected.Contains).All(IsLost)
             && !_verdicts.Values.Any(verdict => verdict.Decision == Acceptance.Accepted);
         bool isIndispensable = Required.Count > 0 || Core.Any(IsLost);
-        if (lost.Length == 0 || !(isIndispensable || isMistyped || (left < Min && !expectsNewcomers)))
+        bool mayBeginShort =
+            left >= Fewest && left >= (Need?.SitesMin ?? 0) && left + lost.Count(site => site.Failure is not null) >= Min;
+        if (lost.Length == 0 || !(isIndispensable || isMistyped || (left < Min && !expectsNewcomers && !mayBeginShort)))
         {
             return null;
         }

@@ -11,7 +11,7 @@ internal sealed record SiteEvent(
     /// <summary>Whether this is still the site's state.</summary>
     public bool IsCurrent { get; init; }
 
-    /// <summary>Null unless the node has failed.</summary>
+    /// <summary>Null unless the node has failed, or has declined for lack of memory.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public NodeFailure? Failure { get; init; }
 

@@ -15,7 +15,7 @@ internal sealed record SiteShare(
     /// <summary>Whether the site is missing from most rounds.</summary>
     public bool IsLeftOut { get; init; }
 
-    /// <summary>One of computing, link, absence or refusal; null if there is no finding.</summary>
+    /// <summary>One word, such as computing, link, absence, refusal or memory; null if there is no finding.</summary>
     public string? Cause { get; init; }
 
     /// <summary>Why the site is slow; null unless it is a straggler in a cluster now.</summary>
@@ -26,6 +26,10 @@ internal sealed record SiteShare(
     public string? Finding { get; init; }
 
     public string? Fix { get; init; }
+
+    /// <summary>What the site has given to training in rounds, and why; null in a study.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<Contribution>? Gave { get; init; }
 
     /// <summary>What has happened to the site, oldest first; null if nothing has.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]

@@ -66,9 +66,14 @@ public sealed record MetricsPolicy
     {
         Region = note.Region,
         Check = note.Check,
+        Limit = Release(note.Limit),
         Metrics = Release(note.Metrics, secrets),
         HasMetricProblem = note.HasMetricProblem && Allows(SiteMetrics.NamedMetrics),
     };
+
+    /// <summary>Halving begins with all of a site's rows if they make one batch, so the batch can reveal their number.</summary>
+    internal MemoryLimit? Release(MemoryLimit? limit) =>
+        Allows(SiteMetrics.Examples | SiteMetrics.Steps) ? limit : limit?.KeepLayers();
 
     /// <summary>
     /// Whether the policy allows a script's metric. Test loss and accuracy need the same permissions as their built-in

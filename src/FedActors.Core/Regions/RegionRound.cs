@@ -57,6 +57,7 @@ internal sealed record RegionRound(RegionTask? Task) : IRoundEnding
         {
             Metrics = plan.Masked is null && NamedMetrics.Pool(notes.Select(note => note.Metrics), out _) is var pooled
                 && NamedMetrics.Validate(pooled) is null ? pooled : null,
+            Limit = notes.MaxBy(note => note.Limit?.Layers ?? LayerSums.All)!.Limit?.KeepLayers(),
             HasMetricProblem = notes.Any(note => note.HasMetricProblem),
         };
     }

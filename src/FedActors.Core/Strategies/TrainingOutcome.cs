@@ -28,6 +28,9 @@ public abstract record TrainingOutcome
         /// <summary>A fall-back that the trainer took, for the site's own log; null if it took none.</summary>
         internal string? Notice { get; init; }
 
+        /// <inheritdoc cref="UpdateNote.Limit"/>
+        internal MemoryLimit? Limit { get; init; }
+
         /// <summary>The reported loss as a multiple of the one that is minimised, which has a standardised label.</summary>
         internal double LossUnit { get; init; } = 1;
     }

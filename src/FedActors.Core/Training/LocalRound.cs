@@ -91,6 +91,7 @@ internal static class LocalRound
         {
             Metrics = (tested?.Metrics).Tested().Concat(guard.Filter(trained.Metrics ?? [])).OrNull(),
             Check = guard.Describe(update, isFaulty),
+            Limit = trained.Limit,
             HasMetricProblem = tested?.Problem is not null || trained.HasMetricProblem,
         })
         {

@@ -85,6 +85,8 @@ internal sealed class ResultReader(RunHandle handle, Round[] rounds, IReadOnlyLi
 
     private static SiteParticipation DescribeSite(SiteShare site) => new(site.Name, site.Counted, site.Missed, site.TaskShare)
     {
+        Gave = [.. (site.Gave ?? []).Select(
+            each => new SiteContribution(SiteEvents.Name(each.Kind), each.Cause, each.Description))],
         Incidents = site.Events?.Select(each => new SiteIncident(
             SiteEvents.Name(each.Kind), SiteEvents.Name(each.Cause), each.FirstRound, each.LastRound)).ToArray() ?? [],
     };

@@ -158,9 +158,18 @@ public sealed record SiteParticipation(string Name, int RoundsCounted, int Round
     /// <summary>Whether the site took part in the final scores; null if the run does not record that.</summary>
     public bool? HasScored { get; init; }
 
+    /// <summary>What the site has given to training in rounds, and why; empty for an analysis.</summary>
+    public IReadOnlyList<SiteContribution> Gave { get; init; } = [];
+
     /// <summary>What has happened to the site, oldest first.</summary>
     public IReadOnlyList<SiteIncident> Incidents { get; init; } = [];
 }
+
+/// <summary>One way in which a site has contributed to training.</summary>
+/// <param name="Kind">One of whole-tasks, smaller-batches, shortened-tasks, later-layers, class-sums and nothing.</param>
+/// <param name="Cause">Why it has not given more, such as <c>memory</c> or <c>computing</c>; null for whole tasks.</param>
+/// <param name="Description">Both in the words of every screen.</param>
+public sealed record SiteContribution(string Kind, string? Cause, string Description);
 
 /// <summary>Consecutive rounds in which one thing happened to a site.</summary>
 /// <param name="Kind">One of straggler, silent, dropout, failed, declined, refused and joined, as on every screen.</param>

@@ -20,7 +20,10 @@ internal sealed class BlobAccess(SeedState state, RunCatalog runs, int modelsKep
     /// Whether a blob describes other sites' rows in a way that this site may not see: a computation's result, checkpoint or
     /// earlier trees, or anything from runs that the site takes no part in.
     /// </summary>
-    public bool IsWithheldFrom(Sha256Digest blob, PeerIdentity site)
+    public bool IsWithheldFrom(Sha256Digest blob, PeerIdentity site) => IsWithheldFrom(blob, site, owedRun: null);
+
+    /// <param name="owedRun">A run whose final model <see cref="FinalModelAccess"/> has granted to the site, or null.</param>
+    public bool IsWithheldFrom(Sha256Digest blob, PeerIdentity site, string? owedRun)
     {
         var caller = new Caller(site, state, runs);
         if (state.Runs.Any(run => (run.Asks(blob) || run.HasTrained(blob)) && caller.MayFetch(run.RunId)))
@@ -32,7 +35,8 @@ internal sealed class BlobAccess(SeedState state, RunCatalog runs, int modelsKep
         bool Keeps(RoundRecord last) => IsKeptBy(last.RunId, blob);
 
         // Runs with the same settings share their initial model, which this run's sites have not influenced.
-        ILookup<bool, RoundRecord> byExclusion = candidates.ToLookup(last => !caller.MayFetch(last.RunId));
+        ILookup<bool, RoundRecord> byExclusion =
+            candidates.ToLookup(last => last.RunId != owedRun && !caller.MayFetch(last.RunId));
         return candidates.Any(last => QueryBlob.IsOfComputation(last) && (last.ServerVectors == blob
                 || (QueryBlob.IsResult(last) && last.NextModel == blob) || runs.Find(last.RunId)?.StartingWeights == blob))
             || (byExclusion[true].Any(last => Keeps(last) && !IsInitial(runs.Find(last.RunId), blob))

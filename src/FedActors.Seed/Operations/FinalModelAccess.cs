@@ -11,9 +11,10 @@ internal sealed class FinalModelAccess(RunCatalog runs, Caller site)
             return Refuse(404, Reasons.UnknownRun, $"The seed nodes have no run named {run}.");
         }
 
-        // A site can change its decision until the run ends.
+        // A site can change its decision until the run ends. A node that has failed has not decided against the run.
+        bool isUnable = record.Kind == RunKind.Training && record.Unable?.Contains(site.Identity.Name) == true;
         Subject subject = site.SubjectOf(run);
-        subject = record.End is null ? subject with { HasAccepted = true, IsExcluded = false } : subject;
+        subject = record.End is null || isUnable ? subject with { HasAccepted = true, IsExcluded = false } : subject;
         if (!site.Identity.May(Operation.FetchModel, subject))
         {
             string name = site.Identity.Name;
@@ -32,7 +33,7 @@ internal sealed class FinalModelAccess(RunCatalog runs, Caller site)
             return RefuseWithoutModel(run);
         }
 
-        return runs.Deleted(run) ?? (HasTrained(run, last)
+        return runs.Deleted(run) ?? (isUnable || HasTrained(run, last) || HasLackedMemory(run)
             ? null
             : Refuse(403, Reasons.NotInCohort, $"Run {run} has used no update or sum of {site.Identity.Name}."));
     }
@@ -41,6 +42,10 @@ internal sealed class FinalModelAccess(RunCatalog runs, Caller site)
         Refuse(410, Reasons.RunEnded, $"Run {run} has ended without a model.");
 
     private static Problem Refuse(int status, string reason, string detail) => new(status, reason, detail, Retryable: false);
+
+    private bool HasLackedMemory(string run) =>
+        runs.Store.Steering.FleetOf(run)?.Sites.GetValueOrDefault(site.Identity.Client!.Value.Value)
+            is { LacksMemory: true } or { Limit.Layers: not null };
 
     private bool HasTrained(string run, RoundRecord last)
     {

@@ -27,8 +27,9 @@ internal sealed class MeasuredSites(SeedState state, RunCatalog runs, SiteDirect
         string? command = record?.End is null or { IsResumable: true } ? new NextStep.Steer().Render(run) : null;
         IReadOnlyList<string> excluded = record?.Excluded ?? [];
 
-        // A site that declined its very first run has never had a session, so it gets a negative number here.
-        string[] unnumbered = [.. excluded.Except(sites.Select(site => site.Site.Name)).Except(directory.Revoked)];
+        // A site that declined or failed its very first run has never had a session, so it gets a negative number here.
+        IEnumerable<string> objecting = excluded.Union(record?.Failures?.Keys ?? []);
+        string[] unnumbered = [.. objecting.Except(sites.Select(site => site.Site.Name)).Except(directory.Revoked)];
         Func<int, string> registered = NamesOf(sites);
         var report = new ParticipationReport(fleet, options, site => site < 0 ? unnumbered[~site] : registered(site))
         {

@@ -16,7 +16,8 @@ internal static class TrainedModelFile
 
         PeerIdentity caller = view.Caller.Identity;
         Sha256Digest digest = Sha256Digest.Parse(place.Digest);
-        if (caller.Role == PeerRole.Node ? view.Blobs.IsWithheldFrom(digest, caller) : view.Blobs.HoldsRawTotals(digest))
+        string? owedRun = request.IsFinal ? request.Run : null;
+        if (caller.Role == PeerRole.Node ? view.Blobs.IsWithheldFrom(digest, caller, owedRun) : view.Blobs.HoldsRawTotals(digest))
         {
             return OutgoingModel.Refuse(
                 403, Reasons.WrongRole, $"{caller.Name} may not download the model of run {place.RunId}.");

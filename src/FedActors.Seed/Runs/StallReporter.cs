@@ -39,15 +39,21 @@ internal sealed class StallReporter(string run, Lane lane, SiteDecisions decisio
     /// <param name="isMain">False for a sub-run, without whose cohort the run can still continue.</param>
     public Action<Instant, RunEvent> Watch(QueryOptions? cohort, bool isMain)
     {
-        HashSet<ClientId> members = [], unfit = [], empty = [], failing = [];
+        HashSet<ClientId> members = [], unfit = [], empty = [], small = [], failing = [];
         SiteNeed? retrying = null;
         return (_, happened) =>
         {
             using Lock.Scope turn = _gate.EnterScope();
+            if (happened is RunEvent.SlotEnded { Task.LacksMemory: true } declined)
+            {
+                small.Add(declined.Client);
+            }
+
             switch (happened)
             {
                 case RunEvent.MemberJoined joined:
                     members.Add(joined.Client);
+                    small.Remove(joined.Client);
                     decisions.Join(lane.NameOf(joined.Client));
                     break;
                 case RunEvent.MemberLeft left: Array.ForEach([members, unfit, empty], each => each.Remove(left.Client)); break;
@@ -72,7 +78,7 @@ internal sealed class StallReporter(string run, Lane lane, SiteDecisions decisio
                     ClientId[] overdue = [.. members.Intersect(waiting.Missing ?? [])];
                     SiteNeed need = DescribeNeed(cohort, waiting, isMain);
                     _ofAggregator = () =>
-                        members.Except([.. unfit, .. empty, .. overdue]).Select(lane.NameOf).ToArray() is var ready
+                        members.Except([.. unfit, .. empty, .. small, .. overdue]).Select(lane.NameOf).ToArray() is var ready
                         && (ready.Length < waiting.Needed || need.Core.Except(ready).Any()) ? need with { Ready = ready } : null;
                     Refresh();
                     break;

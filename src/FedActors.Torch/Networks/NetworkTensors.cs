@@ -53,6 +53,9 @@ internal sealed class NetworkTensors
                 : $"training.parameters selects only tensors that cannot be trained: {string.Join(", ", names)}");
         }
 
+        Place[] parameters = Array.FindAll(found, place => !place.IsBuffer);
+        bool isTied = parameters.DistinctBy(place => HostMemory.IdentityOf(place.Tensor)).Count() < parameters.Length;
+        ParameterOrder = isTied ? null : [.. parameters.Select(place => place.Name)];
         Place[] rest = [.. found.Where(place => !_all.Any(chosen => chosen.Name == place.Name))];
         Freeze(rest);
         _otherBuffers = [.. rest.Where(place => place.IsBuffer).Select(place => (place.Tensor, place.Tensor.clone()))];
@@ -67,7 +70,10 @@ internal sealed class NetworkTensors
     public int Length { get; }
 
     /// <summary>Each trained parameter once, with its offset in the vector.</summary>
-    public IReadOnlyList<(Parameter Tensor, int Start)> Trained { get; }
+    public IReadOnlyList<(Parameter Tensor, int Start)> Trained { get; private set; }
+
+    /// <summary>The parameters' names in the module's order; null if two of them are one tensor.</summary>
+    public IReadOnlyList<string>? ParameterOrder { get; }
 
     public IReadOnlyList<TrainerMessage.Tensor> Shapes =>
     [
@@ -86,6 +92,16 @@ internal sealed class NetworkTensors
 
     /// <summary>Whether a module is kept in evaluation mode during training.</summary>
     public bool IsStill(nn.Module module) => _still.Contains(module);
+
+    /// <summary>Computes no gradients for these parameters, until the result is disposed.</summary>
+    public IDisposable FreezeFor(IReadOnlyList<string> names)
+    {
+        Place[] places = [.. _all.Where(place => place.IsTrained).IntersectBy(names, place => place.Name)];
+        var freeze = new TaskFreeze(this, places, Trained);
+        Array.ForEach(places, place => place.Tensor.requires_grad = false);
+        Trained = [.. Trained.ExceptBy(places.Select(place => place.Start), each => each.Start)];
+        return freeze;
+    }
 
     /// <summary>Sets training mode, except for the normalisation layers whose running statistics are frozen.</summary>
     public void BeginTraining()
@@ -185,6 +201,16 @@ internal sealed class NetworkTensors
             {
                 HostMemory.Read(tensor).CopyTo(vector[place.Start..]);
             }
+        }
+    }
+
+    private sealed class TaskFreeze(NetworkTensors owner, Place[] places, IReadOnlyList<(Parameter Tensor, int Start)> trained)
+        : IDisposable
+    {
+        public void Dispose()
+        {
+            Array.ForEach(places, place => place.Tensor.requires_grad = true);
+            owner.Trained = trained;
         }
     }
 

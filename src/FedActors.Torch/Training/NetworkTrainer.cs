@@ -120,6 +120,7 @@ internal sealed partial class NetworkTrainer(NetworkSource source, string device
             examples = new SelectedExamples(examples, [.. Enumerable.Range(0, examples.Count).Except(heldOut)]);
         }
 
+        using IDisposable? frozen = task.Frozen is { } names ? Tensors.FreezeFor(names) : null;
         using var memory = DeviceMemory.Enforce(task, Network, Tensors);
         if (Network.Loop is { } loop)
         {
@@ -357,6 +358,7 @@ internal sealed partial class NetworkTrainer(NetworkSource source, string device
                 : get_num_threads() > 1 ? $"the CPU with {get_num_threads()} threads" : "the CPU"),
         Parameters = Tensors.Shapes,
         ExamplePrivacyFlaw = PrivacyFlaw(),
+        ParameterOrder = Tensors.ParameterOrder,
         MixesRows = Network.MixesRows,
         MayHaveLoader = Network.Loop is not null,
         Examples = _sites.Count == 0 ? [] : [.. Enumerable.Range(0, start.Centres).Select(site => SiteOf(site).Train.Count)],

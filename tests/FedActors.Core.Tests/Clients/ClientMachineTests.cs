@@ -25,7 +25,9 @@ public sealed class ClientMachineTests : ClientMachineCase
     {
         Task(1);
         var train = (ClientEffect.Train)Fetched(1).Single();
-        Assert.Equal(new TrainingTask(7, new RoundNumber(1), new ClientId(4), new LocalTraining()), train.Task);
+        Assert.Equal(
+            new TrainingTask(7, new RoundNumber(1), new ClientId(4), new LocalTraining()) { AllowsLaterLayers = true },
+            train.Task);
         Assert.Same(Model, train.Model);
     }
 

@@ -83,6 +83,35 @@ public sealed class RunSchedulerTests
     }
 
     [Theory]
+    [InlineData(2, true)]
+    [InlineData(null, false)]
+    public void A_site_with_other_tensors_ends_only_a_run_that_insists_on_it(int? fewest, bool begins)
+    {
+        Submit("run", Training with { SitesMin = 3, FewestSites = fewest, WaitMax = TimeSpan.FromSeconds(60) });
+        Take(new LifecycleInput.Stalled("run", new SiteNeed(["a", "b"])));
+
+        Take(new LifecycleInput.SiteDecided(
+            "run", new SiteVerdict("c", Acceptance.Declined, DeclineCause.Misfit) { Failure = NodeFailure.Model }));
+        Pass(2);
+
+        Assert.Equal(begins ? ["c"] : null, Stored("run").ShortStart?.Missing);
+        Assert.Equal(!begins, IsInterrupted);
+    }
+
+    [Fact]
+    public void A_failed_site_counts_as_unable_until_it_decides_against_the_run()
+    {
+        Submit("run", Training with { SitesMin = 2 });
+        Fail("c", NodeFailure.Memory);
+        Decide("run", "c", Acceptance.Accepted);
+        Assert.Equal(["c"], Stored("run").Unable);
+
+        Decide("run", "c", Acceptance.Declined, DeclineCause.Rejected);
+
+        Assert.Empty(Stored("run").Unable!);
+    }
+
+    [Theory]
     [InlineData(true)]
     [InlineData(false)]
     public void A_run_ends_at_once_only_if_all_of_its_sites_fail_alike(bool isAlike)

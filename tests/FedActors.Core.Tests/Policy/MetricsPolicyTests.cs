@@ -23,6 +23,11 @@ public sealed class MetricsPolicyTests
         Assert.Null(released.Validate(1));
     }
 
+    [Fact]
+    public void A_site_that_withholds_its_batch_still_tells_its_layers() => Assert.Equal(
+        new() { Layers = 2 },
+        new MetricsPolicy().Release(Measured with { Limit = new() { BatchMax = 8, IsStated = true, Layers = 2 } }, null).Limit);
+
     // The permission that discloses each field of a note: a metric, All if every site reports it, or None if the policy does
     // not control it. A new field needs an entry here.
     private static readonly Dictionary<string, SiteMetrics> OfNotes = new()
@@ -39,6 +44,7 @@ public sealed class MetricsPolicyTests
         [nameof(UpdateNote.Score)] = SiteMetrics.TestAccuracy,
         [nameof(UpdateNote.Region)] = SiteMetrics.All,
         [nameof(UpdateNote.Check)] = SiteMetrics.All,
+        [nameof(UpdateNote.Limit)] = SiteMetrics.Examples | SiteMetrics.Steps,
         [nameof(UpdateNote.Metrics)] = SiteMetrics.NamedMetrics,
         [nameof(UpdateNote.HasMetricProblem)] = SiteMetrics.NamedMetrics,
     };
@@ -64,7 +70,7 @@ public sealed class MetricsPolicyTests
 
         NamedMetric[] named = [new("dice", MetricKind.Mean, 0.5, 1)];
         (note, report) = (note with { Metrics = named, HasMetricProblem = true, Check = new() }, report with { Metrics = named });
-        note = note with { InputTag = [1] };
+        note = note with { InputTag = [1], Limit = new() { BatchMax = 8 } };
 
         AssertDecided(OfNotes, note, policy => policy.Release(note, null));
         AssertDecided(OfReports, report, policy => policy.Release(report, null));

@@ -229,8 +229,96 @@ public sealed class ProcessTaskTests : IDisposable
     {
         using TrainerProcesses? processes = Task(Script.Replace("BAD", "raise MemoryError()"), out _, out FederatedTask task);
 
-        Assert.Equal(NodeFailure.Memory, Assert.IsType<TrainingOutcome.Failed>(Train(task, round: 1)).Failure);
+        Assert.Equal(NodeFailure.TrainingMemory, Assert.IsType<TrainingOutcome.Failed>(Train(task, round: 1)).Failure);
         Assert.Null(processes!.Limits.Find(0));
+    }
+
+    [Fact]
+    public void A_cancelled_task_keeps_what_it_has_learnt_about_the_memory()
+    {
+        const string Need = "if len(x) > 6: raise MemoryError()\n            os.write(2, b'small enough\\n'); time.sleep(1000)";
+        using TrainerProcesses? processes = Task(Script.Replace("BAD", Need), out _, out FederatedTask task);
+        using var roundClosed = new CancellationTokenSource();
+        processes!.Output.Heard = line => _ = line.EndsWith("small enough", StringComparison.Ordinal)
+            ? roundClosed.CancelAsync() : null;
+
+        Assert.ThrowsAny<OperationCanceledException>(() => Train(task, 1, roundClosed.Token, local: new() { BatchSize = 20 }));
+
+        Assert.Equal(5, processes.Limits.Find(0));
+    }
+
+    [Fact]
+    public void A_site_without_the_memory_for_a_forward_pass_fails()
+    {
+        string script = Script.Replace("BAD", "pass").Replace("return [[", "raise MemoryError()\n    return [[");
+        using TrainerProcesses? processes = Task(script, out _, out FederatedTask task, "training.batch-size = 2");
+
+        TrainingOutcome outcome = Train(task, round: 1, local: new LocalTraining { BatchSize = 2 });
+
+        Assert.Equal(NodeFailure.Memory, Assert.IsType<TrainingOutcome.Failed>(outcome).Failure);
+    }
+
+    [Fact]
+    public void A_largest_batch_is_refused_by_name_if_the_script_takes_no_batches_of_the_task()
+    {
+        string script = Script.Replace("BAD", "pass").Replace("task.batches()", "[([[1, 2, 3]], [[1]])]");
+        using TrainerProcesses? processes = Task(script, out _, out FederatedTask task, "trainer.batch-max = 4");
+
+        var failed = Assert.IsType<TrainingOutcome.Failed>(Train(task, round: 1));
+
+        Assert.Contains("trainer.batch-max = 4 has no effect", failed.Reason);
+    }
+
+    [Theory]
+    [InlineData("flower")]
+    [InlineData("nvflare")]
+    public void A_largest_batch_is_refused_by_name_for_a_client_of_another_framework(string kind)
+    {
+        FederationOptions options = Texts.Options($"model.kind = {kind}, data.source = none, trainer.batch-max = 4");
+
+        var error = Assert.Throws<MalformedInputException>(() => FederatedTask.Create(options));
+
+        Assert.StartsWith("trainer.batch-max: it has no effect", error.Message);
+    }
+
+    [Theory]
+    [InlineData("", true, 1)]
+    [InlineData("", false, null)]
+    [InlineData("model[2].weight = model[1].weight", true, null)]
+    public void A_script_trains_the_last_layer_if_the_task_allows_it_and_nothing_is_tied(string tie, bool allows, int? layers)
+    {
+        string script = $"""
+            import fedactors, torch
+            model = torch.nn.Sequential(*(torch.nn.Linear(*sizes) for sizes in [(3, 2), (2, 2), (2, 2), (2, 1)]))
+            {tie}
+            optimizer = torch.optim.AdamW(model.parameters(), lr=0.1, weight_decay=0.5)
+            for task in fedactors.tasks(model):
+                if model[2].bias.requires_grad:
+                    raise MemoryError()
+                for x, y in task.batches():
+                    optimizer.zero_grad()
+                    task.backward(torch.nn.functional.mse_loss(model(x), y))
+                    optimizer.step()
+            """;
+        using TrainerProcesses? processes =
+            Task(script, out _, out FederatedTask task, $"trainer.python = \"{Python.With("torch")}\"");
+        float[] model = task.InitialModel.Values.ToArray(), update = new float[model.Length];
+        var asked = new TrainingTask(1, new RoundNumber(1), new ClientId(0), new() { BatchSize = 2 })
+        {
+            AllowsLaterLayers = allows,
+        };
+
+        TrainingOutcome outcome = task.TrainerOf(asked.Client).Train(asked, model, update, TestContext.Current.CancellationToken);
+
+        if (layers is null)
+        {
+            Assert.Equal(NodeFailure.TrainingMemory, Assert.IsType<TrainingOutcome.Failed>(outcome).Failure);
+            return;
+        }
+
+        Assert.Equal(layers, Assert.IsType<TrainingOutcome.Trained>(outcome).Limit!.Layers);
+        Assert.Equal(["3.bias", "3.weight"], task.Shape.Tensors
+            .Where(tensor => update.AsSpan(tensor.Offset, tensor.Length).ContainsAnyExcept(0f)).Select(tensor => tensor.Name));
     }
 
     [Fact]

@@ -53,8 +53,8 @@ public class Reconstruct : TorchTrainer<AutoEncoder>
     public override void Train(AutoEncoder module, SiteTask task)
     {
         using var adam = optim.Adam(module.parameters(), task.LearningRate);
-        using var loader =
-            TorchSharp.torch.utils.data.DataLoader(task.Data, 32, shuffle: true, task.Device, task.Seed, drop_last: true);
+        using var loader = TorchSharp.torch.utils.data.DataLoader(
+            task.Data, ChooseBatch(task), shuffle: true, task.Device, task.Seed, drop_last: true);
         foreach (Dictionary<string, Tensor> batch in task.Batches(loader))
         {
             adam.zero_grad();
@@ -71,6 +71,8 @@ public class Reconstruct : TorchTrainer<AutoEncoder>
             task.Report("loss", functional.mse_loss(module.call(batch["data"]), batch["data"]));
         }
     }
+
+    protected virtual int ChooseBatch(SiteTask task) => 32;
 }
 
 public sealed class FailsAtSouth : Reconstruct
@@ -108,6 +110,8 @@ public sealed class ReportsInputs : Reconstruct
         task.Report("inputs", task.Batches().Select(batch => batch["data"].sum().item<float>()).First());
         base.Train(module, task);
     }
+
+    protected override int ChooseBatch(SiteTask task) => task.BatchSize;
 }
 
 public sealed class NeedsSmallBatches : Reconstruct

@@ -186,6 +186,11 @@ internal static class WireSamples
             Metrics = [new NamedMetric("größe/mm", MetricKind.RootMean, 12.5, 50) { IsOfTraining = true }], HasMetricProblem = true,
             Check = new UpdateCheck { Size = -2.25, IsUnbounded = true, IsFaulty = true },
         })),
+        ["update-ready.limit"] = FromNode(new AggregatorMessage.UpdateReady(Key, new UpdateNote(Body, 6000, 600, null, null, null)
+        {
+            Limit = new MemoryLimit { BatchMax = 8, IsStated = true, Layers = 2 },
+        })),
+        ["task-declined.memory"] = FromNode(new AggregatorMessage.TaskDeclined(Key, "no room") { LacksMemory = true }),
         ["welcome.roles"] = new WireMessage.Welcome(((WireMessage.Welcome)All["welcome"]).Terms with
         {
             Kept = Model, Tensors = [new WireTensor("norm.running_var", [8]) { IsBuffer = true }],

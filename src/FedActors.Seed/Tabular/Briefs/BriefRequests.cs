@@ -100,7 +100,7 @@ internal sealed class BriefRequests(BriefAnnouncer run, Func<Refusal?> notLeadin
         bool hasEnded = present is { Stage: RunStage.Ended };
         decisions.Hear(new SiteVerdict(node.Name, hasEnded ? Acceptance.Accepted : decision, cause, said.Flaw)
         {
-            Failure = cause == DeclineCause.Unavailable && !hasEnded ? said.Failure : null,
+            Failure = cause is DeclineCause.Unavailable or DeclineCause.Misfit && !hasEnded ? said.Failure : null,
         });
         if (decision is Acceptance.Waiting or Acceptance.Declined)
         {

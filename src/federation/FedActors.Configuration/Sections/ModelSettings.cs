@@ -287,7 +287,8 @@ internal static class TrainerSettings
             .In(OrStart(Process))
         .Set("batch-max", Whole(1, 1_000_000).OrNull(8), o => o.BatchMax,
             "The most examples that this site passes through its network at once. Its steps and its weight stay the same. null "
-            + "begins with the run's batch. In both cases the site halves the number after a lack of memory.")
+            + "begins with the run's batch. In both cases the site halves the number after a lack of memory. It is "
+            + "refused for a Flower or NVFlare client, and for a loop that chooses a larger batch itself.")
             .OmittedIfUsual().In(OrAnyNode(Process))
         .Section("sandbox", SandboxSettings.Section, o => o.Sandbox,
             "How this site confines the code that a run brings, and optionally its own. With start, it applies to the trial of "

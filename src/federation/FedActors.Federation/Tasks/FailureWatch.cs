@@ -26,7 +26,8 @@ internal sealed class FailureWatch(bool answersQueries, Action<NodeFailure> decl
             _failures = 0;
         }
 
-        if (input.Failure is not { } failure)
+        // A node that cannot train can still score models and receive the final one.
+        if (input.Failure is not { } failure || failure == NodeFailure.TrainingMemory)
         {
             return;
         }

@@ -56,6 +56,14 @@ internal static class ProcessTask
             Refuse(options.Model, NetworkOf(options.Model, like?.Picture, start.Features, start.Classes), examples);
         }
 
+        bool limitsBatch =
+            options.Rehearsed.Select(site => site.Own).Append(options).Any(own => own.Trainer.BatchMax is not null);
+        if (options.Model.IsAdapted && limitsBatch)
+        {
+            throw new MalformedInputException("trainer.batch-max", "it has no effect, because a Flower or NVFlare client makes "
+                + "its own batches. Remove the setting, and set a smaller batch size in that code.");
+        }
+
         if (options.SyntheticTraining)
         {
             return Drawn(options, examples!);

@@ -41,7 +41,7 @@ internal static class SitesSection
         string table = ReportPage.Table(heads, shown.Select(i => sorted[i]).Select(row => (string[])
         [
             ShownText.Escape(row.Name ?? $"{row.Centre}"), Figures.Count(row.Examples),
-            $"{row.Asked}", $"{row.Counted}", $"{row.Missed}", $"{row.Refused}",
+            $"{row.Asked}", $"{row.Counted}", $"{centres.CountMissed(row)}", $"{row.Refused}",
             SiteEvents.NameKinds(centres.FindShare(row.Centre)),
             Figures.Percent(row.Accuracy), Figures.Loss(row.Loss),
             .. isScored ? (string[])[MetricText.Score(row.Metrics?.Auc), Figures.Percent(row.Metrics?.Recall), row.Metrics?.RarestClassExamples is { } few ? Figures.Count(few, "row") : "-"] : [], .. isPersonal ? (string[])[Figures.Percent(row.PersonalAccuracy)] : [], .. isWorth ? (string[])[Figures.Loss(row.LossGain), Figures.Percent(row.AccuracyGain)] : [],
@@ -53,11 +53,11 @@ internal static class SitesSection
 
     /// <summary>Returns a table of the sites whose share of the work falls furthest below their share of the data.</summary>
     public static string Table(IReadOnlyList<SiteShare> shares) => ReportPage.Table(
-        ["site", "share of data", "share of work", "counted", "missed", "task completed", "cause"],
+        ["site", "share of data", "share of work", "counted", "missed", "task completed", "cause", "gave"],
         shares.OrderBy(site => site.WorkShare - site.DataShare).Take(TableRowsMax).Select(site => (string[])
         [
             ShownText.Escape(site.Name), Figures.Percent(site.DataShare), Figures.Percent(site.WorkShare), $"{site.Counted}",
-            $"{site.Missed}", Figures.Percent(site.TaskShare), site.Cause ?? "-",
+            $"{site.Missed}", Figures.Percent(site.TaskShare), site.Cause ?? "-", ShownText.Escape(Contributions.Describe(site)),
         ]));
 
     private static (string Title, string Body)? Curve(string title, IEnumerable<double?> values, Func<double, string> format, bool isShare)

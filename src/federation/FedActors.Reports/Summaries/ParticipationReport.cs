@@ -6,13 +6,14 @@ internal sealed class ParticipationReport(FleetEstimate fleet, RunOptions run, F
 {
     private const int NamedMax = 3;
     private const double DelaySecondsMin = 1;
+    private const string JoinedTooLate = "it joined after the latest round had begun";
 
     // A study's site is named if it takes this many times as long as the usual one, and has cost the run this long.
     private const double LagMin = 3, LostSecondsMin = 5;
 
     private readonly Slowness _slowness = new(fleet, run);
 
-    private enum Cause { Slowness, Outage, Absence, Refusal, Objection, Failure }
+    private enum Cause { Slowness, Outage, Absence, Refusal, Objection, Failure, Memory, Masks }
 
     /// <summary>The command that changes the run, without its options; null if the run cannot be changed any more.</summary>
     public string? SteerCommand { get; init; }
@@ -38,7 +39,7 @@ internal sealed class ParticipationReport(FleetEstimate fleet, RunOptions run, F
     public static IEnumerable<string> Lines(IReadOnlyList<SiteShare>? shares)
     {
         SiteShare[] found = [.. Findings(shares)];
-        return SiteEvents.Lines(shares)
+        return SiteEvents.Lines(shares).Concat(Contributions.Lines(shares))
             .Concat(found.Take(NamedMax).Select(site => $"{(site.IsLeftOut ? "warning" : "note")}: {site.Finding}. {site.Fix}"))
             .Concat(found.Length > NamedMax ? [$"note: {Figures.Count(found.Length - NamedMax, "more site")} did less than half "
                 + "of their work or had a slow link; --json lists all sites under \"participation\""] : []);
@@ -170,20 +171,24 @@ internal sealed class ParticipationReport(FleetEstimate fleet, RunOptions run, F
             share = share with { IsLeftOut = share.IsLeftOut && 2 * CountMissed(events, exported) > exported };
         }
 
-        if (site is { Counted: 0, Presence: [> 0, ..] } && share.MissedAttempts == 0
-            && (run.SelectsAll || run.CohortSize >= fleet.Sites.Count))
+        if (!AsksQueries)
+        {
+            share = share with { Gave = Contributions.List(share, site, () => ExplainContribution(share, site)) };
+        }
+
+        if (HasJoinedTooLate(share, site))
         {
             return share with
             {
                 Cause = "absence",
-                Finding = $"{share.Name} is not in the model, because it joined after the latest round had begun",
+                Finding = $"{share.Name} is not in the model, because {JoinedTooLate}",
                 Fix = "Further rounds include it. To begin with all sites, raise run.members-min.",
             };
         }
 
         // Pacing trims many training tasks a little, but a study gives less work only to a straggler, and returns the
         // work if that has saved no time.
-        bool hasFullWork = site is { TimedTasks: > 1, RecentWork: > 0.9 };
+        bool hasFullWork = site is { TimedTasks: > 1, RecentWork: > Contributions.WholeShare };
         bool isShortened = AsksQueries ? share.TaskShare < 1 && !hasFullWork : share.TaskShare < 0.5;
         if (!share.IsLeftOut && !isShortened)
         {
@@ -191,57 +196,67 @@ internal sealed class ParticipationReport(FleetEstimate fleet, RunOptions run, F
         }
 
         SlowCause slow = _slowness.Explain(number, Machines);
-        Cause cause = !share.IsLeftOut || site.Late >= Math.Max(site.Absent, site.Refused) ? Cause.Slowness
-            : site.Absent < site.Refused ? Cause.Refusal
-            : Excluded.Contains(share.Name) ? Cause.Objection
-            : site is { Counted: 0, Refused: > 0 } ? Cause.Refusal
-            : 2 * site.Unreachable > site.Absent ? Cause.Outage : Cause.Absence;
-        NodeFailure failure = default;
-        if (cause != Cause.Slowness && Failures?.TryGetValue(share.Name, out failure) == true)
-        {
-            cause = Cause.Failure;
-        }
-
+        Cause cause = share.IsLeftOut ? FindCause(share, site) : Cause.Slowness;
+        SiteCause why = Explain(share, cause);
         string data = share.DataShare is { } held ? $"has {Figures.Percent(held)} of the data and " : "";
-        string what = share.IsLeftOut ? DescribeMissed(share, cause)
+        string what = share.IsLeftOut ? DescribeMissed(share)
             : $"its tasks were shortened to {Figures.Percent(share.TaskShare)} on average";
         return share with
         {
-            Cause = cause switch
-            {
-                Cause.Slowness => NameCause(slow),
-                Cause.Outage => "link",
-                Cause.Absence => "absence",
-                _ => "refusal",
-            },
-            Finding = $"{share.Name} {data}did {Figures.Percent(share.WorkShare)} of the counted work: {what}, because " + cause switch
-            {
-                Cause.Slowness when slow == SlowCause.Unknown => $"it is too slow; {Slowness.Describe(slow)}",
-                Cause.Slowness => Slowness.Describe(slow),
-                Cause.Outage => "its link was silent or interrupted",
-                Cause.Absence => "it was absent",
-                Cause.Failure => failure.Describe(),
-                Cause.Objection => "it has declined the run or has not approved it",
-                _ => "it declined its tasks or sent invalid updates",
-            },
+            Cause = why.Word,
+            Finding = $"{share.Name} {data}did {Figures.Percent(share.WorkShare)} of the counted work: {what}, because "
+                + why.Clause,
             Fix = (cause, slow) is (Cause.Slowness, SlowCause.BusyMachine) ? Slowness.Advise(slow)
                 : FixFor(cause, share, isBack: site.Presence.Count % 2 == 1),
         };
     }
 
-    /// <summary>An absence is counted from the site's events, so that it agrees with the rounds that they name.</summary>
-    private string DescribeMissed(SiteShare share, Cause cause)
-    {
-        int absent = CountMissed(share.Events?.Where(each => each.IsOutage) ?? [], fleet.LastRound);
-        if (cause is Cause.Absence or Cause.Outage or Cause.Failure && absent > 0)
-        {
-            return $"it missed {absent} of {Figures.Count(fleet.LastRound, "round")}";
-        }
+    private bool HasJoinedTooLate(SiteShare share, SiteEstimate site) =>
+        site is { Counted: 0, Presence: [> 0, ..] } && share.MissedAttempts == 0
+        && (run.SelectsAll || run.CohortSize >= fleet.Sites.Count);
 
-        return share.Missed > 0
-            ? $"it missed {share.Missed} of {Figures.Count(share.Missed + share.Counted, "round")}"
-            : $"it missed {share.MissedAttempts} of {Figures.Count(share.MissedAttempts, "attempt")}";
-    }
+    /// <summary>Returns why a site has not trained, or has had shortened tasks.</summary>
+    private SiteCause ExplainContribution(SiteShare share, SiteEstimate site) => site switch
+    {
+        _ when site.Counted > site.CountedSums => Explain(share, Cause.Slowness),
+        _ when HasJoinedTooLate(share, site) => new("absence", JoinedTooLate),
+        _ when share.MissedAttempts > 0 => Explain(share, FindCause(share, site)),
+        _ => new("selection", "no round of training has selected it"),
+    };
+
+    /// <summary>Returns why a site is missing from most rounds.</summary>
+    private Cause FindCause(SiteShare share, SiteEstimate site) => site switch
+    {
+        { LacksMemory: true } => Cause.Memory,
+        _ when site.Late >= Math.Max(site.Absent, site.Refused) => Cause.Slowness,
+        { Limit.Layers: not null } when run.HidesUpdates && site.Absent < site.Refused => Cause.Masks,
+        _ when FindFailure(share.Name) is not null => Cause.Failure,
+        _ when site.Absent < site.Refused => Cause.Refusal,
+        _ when Excluded.Contains(share.Name) => Cause.Objection,
+        { Counted: 0, Refused: > 0 } => Cause.Refusal,
+        _ when 2 * site.Unreachable > site.Absent => Cause.Outage,
+        _ => Cause.Absence,
+    };
+
+    private SiteCause Explain(SiteShare share, Cause cause) => cause switch
+    {
+        Cause.Slowness => ExplainSlowness(_slowness.Explain(share.Centre, Machines)),
+        Cause.Outage => new("link", "its link was silent or interrupted"),
+        Cause.Absence => new("absence", "it was absent"),
+        Cause.Failure when FindFailure(share.Name) is { } failure => new(SiteEvents.Name(failure), failure.Describe()),
+        Cause.Memory => new(SiteEvents.Name(NodeFailure.Memory), NodeFailure.TrainingMemory.Describe()),
+        Cause.Masks => new("masks", "its node has memory only for the later layers, and the masks would then hide the other "
+            + "sites' earlier layers among too few sites"),
+        Cause.Objection => new("refusal", "it has declined the run or has not approved it"),
+        _ => new("refusal", "it declined its tasks or sent invalid updates"),
+    };
+
+    private static SiteCause ExplainSlowness(SlowCause slow) =>
+        new(NameCause(slow), slow == SlowCause.Unknown ? $"it is too slow; {Slowness.Describe(slow)}" : Slowness.Describe(slow));
+
+    private static string DescribeMissed(SiteShare share) => share.Missed > 0
+        ? $"it missed {share.Missed} of {Figures.Count(share.Missed + share.Counted, "round")}"
+        : $"it missed {share.MissedAttempts} of {Figures.Count(share.MissedAttempts, "attempt")}";
 
     private NodeFailure? FindFailure(string site) => Failures?.TryGetValue(site, out NodeFailure found) == true ? found : null;
 
@@ -261,6 +276,8 @@ internal sealed class ParticipationReport(FleetEstimate fleet, RunOptions run, F
         Cause.Outage => isBack ? "Its node was not restarted, so check the site's network, and whether its machine was paused."
             : "Check the site's network, and that its machine is running.",
         Cause.Objection or Cause.Failure => "Ask the site's steward; the node's log has the details.",
+        Cause.Memory => "To include it, give its trainer more memory, and restart its node.",
+        Cause.Masks => "To include it, give its trainer more memory, or let the other sites permit own-sums.",
         Cause.Refusal => "The log has the reason for each refusal.",
         _ when run.Versions is not null => "To count it more often, use run.mode = rounds with run.deadline = auto.",
         _ when !share.IsLeftOut => $"To give it more time, raise {(run.IsAutoPaced ? "run.deadline-min" : "run.deadline")}.",

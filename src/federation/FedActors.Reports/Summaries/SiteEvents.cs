@@ -11,6 +11,7 @@ internal static class SiteEvents
     {
         IReadOnlyList<Incident> incidents = fleet.Incidents.GetValueOrDefault(site) ?? [];
         bool owesUpdate = fleet.Sites.GetValueOrDefault(site)?.OverdueSeconds > 0;
+        bool lacksMemory = fleet.Sites.GetValueOrDefault(site) is { LacksMemory: true };
         SiteEvent Convert(Incident incident, int index)
         {
             int last = incident.IsOpen ? Math.Max(incident.LastRound, fleet.LastRound) : incident.LastRound;
@@ -21,9 +22,10 @@ internal static class SiteEvents
                 _ => false,
             };
             bool hasFailed = failure is not null && incident.Cause == IncidentCause.Goodbye;
+            NodeFailure? shortage = lacksMemory && incident.Cause == IncidentCause.Declined ? NodeFailure.Memory : null;
             return new SiteEvent(hasFailed ? IncidentCause.Failure : incident.Cause, incident.FirstRound, last)
             {
-                Failure = hasFailed ? failure : null,
+                Failure = hasFailed ? failure : shortage,
                 IsCurrent = incident.IsOpen || (goesOn && index == incidents.Count - 1), OverdueRounds = incident.OverdueRounds,
             };
         }

@@ -63,7 +63,7 @@ internal static class LifecycleText
     public static string DescribeVerdict(SiteVerdict verdict) => verdict switch
     {
         { Cause: DeclineCause.Revoked } => $"the certificate of {verdict.Site} is revoked",
-        { Failure: { } failure } => $"{verdict.Site} has failed: {failure.Describe()}",
+        { Failure: { } failure, Cause: not DeclineCause.Misfit } => $"{verdict.Site} has failed: {failure.Describe()}",
         { Decision: Acceptance.Waiting } => $"{verdict.Site} has not approved the run yet",
         { Decision: Acceptance.Declined } => $"{verdict.Site} has declined the run: {verdict.Text}",
         _ => $"{verdict.Site} is preparing for the run",

@@ -24,12 +24,13 @@ internal sealed class BatchLimits(Action<string> warn)
     public int Apply(int site, int rows) => Math.Min(rows, Find(site) ?? rows);
 
     /// <param name="rows">The batch that the request would have without a limit.</param>
-    public Request Begin(int site, int rows) => new(this, site, Apply(site, rows));
+    /// <param name="rowsMin">A batch of this size is not halved.</param>
+    public Request Begin(int site, int rows, int rowsMin = 1) => new(this, site, Apply(site, rows), rowsMin);
 
     private void Warn(string text) => warn(text);
 
     /// <summary>One request to a trainer, with its retries. Unless one of them succeeds, disposal restores the limit.</summary>
-    internal sealed class Request(BatchLimits limits, int site, int firstRows) : IDisposable
+    internal sealed class Request(BatchLimits limits, int site, int firstRows, int rowsMin) : IDisposable
     {
         private readonly int? _limitBefore = limits.Find(site);
         private int _rows = firstRows;
@@ -37,7 +38,7 @@ internal sealed class BatchLimits(Action<string> warn)
         // Whether the limit has been lowered, and no request has succeeded with it yet.
         private bool _isUntried;
 
-        /// <summary>The first lack of memory. It is the cause if a smaller batch fails in another way.</summary>
+        /// <summary>The first lack of memory. It is the cause if a smaller task fails in another way.</summary>
         public TrainerException? Shortage { get; private set; }
 
         /// <summary>Returns whether the request should be repeated, and sets the limit for that.</summary>
@@ -56,7 +57,7 @@ internal sealed class BatchLimits(Action<string> warn)
                 return true;
             }
 
-            if (_rows == 1)
+            if (_rows <= rowsMin)
             {
                 return false;
             }
@@ -73,6 +74,12 @@ internal sealed class BatchLimits(Action<string> warn)
                 limits._trained[site] = _rows;
             }
 
+            Keep();
+        }
+
+        /// <summary>Makes a lowered limit last.</summary>
+        public void Keep()
+        {
             if (_isUntried)
             {
                 _isUntried = false;
@@ -80,6 +87,9 @@ internal sealed class BatchLimits(Action<string> warn)
                     + $"through the network at once. To begin with that number, set trainer.batch-max = {_rows} at the site.");
             }
         }
+
+        /// <summary>Lets the next request begin with the whole batch, because it needs less memory for each example.</summary>
+        public void Forget() => (limits._limits[site], _isUntried) = (null, false);
 
         public void Dispose()
         {

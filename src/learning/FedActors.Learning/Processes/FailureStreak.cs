@@ -58,6 +58,9 @@ internal sealed class TrainerException(string message, bool isOver, string? told
 
     public TrainerFailure Kind { get; init; }
 
+    /// <summary>Null unless the node has terminated the process.</summary>
+    public Termination? Termination { get; init; }
+
     /// <summary>The exception of a trainer in this process; otherwise null.</summary>
     public Exception? Cause { get; init; }
 

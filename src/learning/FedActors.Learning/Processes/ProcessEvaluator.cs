@@ -64,6 +64,20 @@ internal sealed class ProcessEvaluator(TrainerProcesses processes, int centre, E
         }
     }
 
+    /// <summary>Whether the trainer can pass these examples through the network without training.</summary>
+    public bool CanPassForward(ReadOnlyMemory<float> model)
+    {
+        try
+        {
+            Send(centre, model, question => question with { WantsOnlyLoss = true, Site = processes.NameOf(centre) });
+            return true;
+        }
+        catch (TrainerException)
+        {
+            return false;
+        }
+    }
+
     /// <summary>Evaluates the received model on the training examples, for a task that must report that model's loss.</summary>
     /// <exception cref="TrainerException">The trainer reports no loss.</exception>
     internal static Evaluation Measure(TrainerLease lease, int centre, bool isTraining, ExampleSet? examples, ReadOnlySpan<float> model)

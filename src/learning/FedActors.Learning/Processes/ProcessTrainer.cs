@@ -24,7 +24,40 @@ internal sealed class ProcessTrainer(TrainerProcesses processes, int centre, Exa
             return new TrainingOutcome.Failed($"{what} cannot start: {flaw}.");
         }
 
-        using BatchLimits.Request request = processes.Limits.Begin(centre, CountBatchRows(task.Local));
+        if (processes.Layers.Find(centre) == 0)
+        {
+            return Decline($"{what} cannot start: {NodeFailure.TrainingMemory.Describe()}.");
+        }
+
+        TrainingOutcome outcome = TrainWithinMemory(what, task, model, update, out bool isExhausted, cancellation);
+
+        // A site that has trained before may only be short of memory for now. Its node leaves, and tries again.
+        bool neverFits = isExhausted && !processes.Scoring.HasTrained(centre);
+        if (outcome is not TrainingOutcome.Failed failed || !neverFits || !CanPassForward(model))
+        {
+            return outcome;
+        }
+
+        processes.Layers.Set(centre, 0);
+        processes.WarnOfLimit("The trainer ran out of memory even with the smallest task. The site stays in the run and receives "
+            + "its model, but declines to train.");
+        return Decline(failed.Reason);
+    }
+
+    private static TrainingOutcome.Failed Decline(string reason) => new(reason) { Failure = NodeFailure.TrainingMemory };
+
+    private bool CanPassForward(ReadOnlySpan<float> model) => !processes.Ready.CountsLater
+        && new ProcessEvaluator(processes, centre, examples?.Subset([0]), isTraining: true)
+        {
+            Rows = examples is null && processes.Ready.SelectsRows ? [0] : null,
+        }.CanPassForward(model.ToArray());
+
+    private TrainingOutcome TrainWithinMemory(
+        string what, TrainingTask task, ReadOnlySpan<float> model, Span<float> update, out bool isExhausted,
+        CancellationToken cancellation)
+    {
+        isExhausted = false;
+        using var search = new MemorySearch(processes, centre, task, CountBatchRows(task.Local));
         while (true)
         {
             bool hasStarted = false;
@@ -32,18 +65,19 @@ internal sealed class ProcessTrainer(TrainerProcesses processes, int centre, Exa
             {
                 using TrainerLease lease = processes.Take(examples, cancellation, centre, trains: true);
                 hasStarted = true;
-                TrainingOutcome outcome = TrainIn(lease, what, task, model, update, cancellation);
-                request.Succeed(hasTrained: true);
-                return outcome;
+                return TrainIn(lease, search, what, task, model, update, cancellation);
+            }
+            catch (Exception error) when (error is TrainerException or OperationCanceledException
+                && cancellation.IsCancellationRequested)
+            {
+                search.Interrupt();
+                throw new OperationCanceledException(cancellation);
             }
             catch (TrainerException error)
             {
-                cancellation.ThrowIfCancellationRequested();
-
-                // A script that counts its examples also makes its own batches.
-                if (!hasStarted || processes.Ready.CountsLater || !request.TryAgainAfter(error))
+                if (!hasStarted || !search.TryAgainAfter(error))
                 {
-                    TrainerException cause = request.Shortage ?? error;
+                    (TrainerException cause, isExhausted) = (search.Shortage ?? error, search.IsExhausted);
                     return new TrainingOutcome.Failed(processes.Tell(what, cause)) { Failure = cause.Classify() };
                 }
             }
@@ -58,7 +92,7 @@ internal sealed class ProcessTrainer(TrainerProcesses processes, int centre, Exa
 
     /// <exception cref="TrainerException">The trainer fails.</exception>
     private TrainingOutcome TrainIn(
-        TrainerLease lease, string what, TrainingTask task, ReadOnlySpan<float> model, Span<float> update,
+        TrainerLease lease, MemorySearch search, string what, TrainingTask task, ReadOnlySpan<float> model, Span<float> update,
         CancellationToken cancellation)
     {
         bool tells = task.Local.ExamplePrivacy is null || secrets.ReleasesMetrics;
@@ -67,7 +101,8 @@ internal sealed class ProcessTrainer(TrainerProcesses processes, int centre, Exa
             ? ProcessEvaluator.Measure(lease, centre, isTraining: true, examples, model)
             : null;
         TrainerMessage.Trained trained = lease.Process.Train(
-            MessageOf(task, lease.Set), model, task.Objective?.Anchor, task.Objective?.Correction, update,
+            MessageOf(task, lease.Set) with { Frozen = search.Frozen }, model, task.Objective?.Anchor,
+            task.Objective?.Correction, update,
             taken => processes.Progressed?.Invoke($"{what}: {taken} steps so far"), cancellation, task.Enough, state);
         lease.IsStateless = trained.IsStateless;
         processes.Succeeded();
@@ -75,13 +110,34 @@ internal sealed class ProcessTrainer(TrainerProcesses processes, int centre, Exa
         processes.Scoring.Observe(centre, trained);
         IgnoresHeldOut |= trained.IgnoresHeldOut;
         cancellation.ThrowIfCancellationRequested();
-        TrainingOutcome outcome = Checked(what, task, trained, received, model, update);
-        if (outcome is TrainingOutcome.Trained)
+        if (search.FindIgnoredLimit(trained) is { } stated)
         {
-            state.Save();
+            return RefuseIgnoredLimit(what, stated);
         }
 
-        return outcome;
+        MemoryLimit? limit = search.Succeed(trained);
+        TrainingOutcome outcome = Checked(what, task, trained, received, model, update);
+        if (outcome is not TrainingOutcome.Trained sound)
+        {
+            return outcome;
+        }
+
+        // Weight decay, or code that unfreezes them itself, would change the untrained parameters.
+        foreach (TensorShape frozen in processes.Shape.Tensors.IntersectBy(search.Frozen ?? [], tensor => tensor.Name))
+        {
+            update.Slice(frozen.Offset, frozen.Length).Clear();
+        }
+
+        state.Save();
+        return sound with { Limit = limit };
+    }
+
+    private TrainingOutcome.Failed RefuseIgnoredLimit(string what, int stated)
+    {
+        string flaw = $"trainer.batch-max = {stated} has no effect, because the training loop chooses its own batch size. Give "
+            + "its loader the task's batch size, or remove the setting at this site.";
+        processes.WarnOfLimit(flaw);
+        return new TrainingOutcome.Failed($"{what}: {flaw}") { Failure = NodeFailure.Trainer };
     }
 
     private TrainingOutcome Checked(string what, TrainingTask task, TrainerMessage.Trained trained, Evaluation? received, ReadOnlySpan<float> model, Span<float> update)

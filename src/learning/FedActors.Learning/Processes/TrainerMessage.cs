@@ -168,6 +168,12 @@ public static class TrainerMessage
 
         /// <summary>Whether only a task can reveal the batch size, so that a site validates after its first task.</summary>
         public bool MayHaveLoader { get; init; }
+
+        /// <summary>
+        /// The parameters' names from the first layer to the last; null unless the trainer supports <see cref="Train.Frozen"/>.
+        /// </summary>
+        [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+        public IReadOnlyList<string>? ParameterOrder { get; init; }
     }
 
     /// <summary>The name and shape of one tensor in the trainer's model.</summary>
@@ -311,6 +317,10 @@ public static class TrainerMessage
         [JsonInclude, JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
         internal long? MemoryMax { get; init; }
 
+        /// <summary>The parameters that get no gradients in this task, to save memory; null for none.</summary>
+        [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+        public IReadOnlyList<string>? Frozen { get; init; }
+
         /// <summary>The learning rate.</summary>
         public required double LearningRate { get; init; }
 
@@ -421,6 +431,9 @@ public static class TrainerMessage
 
         /// <summary>Whether the user's loop has chosen its own batches, which may include <see cref="Train.HeldOut"/>.</summary>
         public bool IgnoresHeldOut { get; init; }
+
+        /// <summary>Whether the user's loop has neither taken the task's batches nor read their size.</summary>
+        public bool IgnoresBatchSize { get; init; }
 
         /// <summary>The number of batches that later loops got after the task had been cut short: one for each loop.</summary>
         public int LateBatches { get; init; }

@@ -400,7 +400,7 @@ internal sealed class TrainerProcess : TrainerWorker
         return new TrainerException($"{told}{(last.Length > 0 ? $"; its last output was: {last}" : "")}", isOver: true,
             _command.IsCarried ? kind.Describe() : told)
         {
-            LacksModule = lacksModule, Kind = kind, Output = _words.Tail(),
+            LacksModule = lacksModule, Kind = kind, Termination = ended, Output = _words.Tail(),
         };
     }
 }

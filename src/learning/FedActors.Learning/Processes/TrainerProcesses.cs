@@ -44,7 +44,7 @@ internal sealed class TrainerProcesses : IDisposable
         (_time, _failures, Output) = (time, new FailureStreak(time), new(command.IsCarried ? new MinuteCounter(time) : null));
         _places = new SemaphoreSlim(processesMax, processesMax);
         Scoring = new ScoringBatch(start.BatchSize);
-        Limits = new BatchLimits(text => WarnOnce(text, ValidationFailed ?? Output.Heard));
+        Limits = new BatchLimits(WarnOfLimit);
 
         // Every process may end up holding every site's examples, so limit each process's examples to a fraction of the total
         // memory limit.
@@ -97,6 +97,10 @@ internal sealed class TrainerProcesses : IDisposable
     public ScoringBatch Scoring { get; }
 
     public BatchLimits Limits { get; }
+
+    /// <summary>Read it only after <see cref="Arrange"/>.</summary>
+    public LayerLimits Layers =>
+        LazyInitializer.EnsureInitialized(ref field, () => new LayerLimits(Ready.ParameterOrder, Tensors));
 
     /// <summary>The latest training result, for a caller that runs one task at a time.</summary>
     public TrainerMessage.Trained? LastTrained { get; set; }
@@ -210,6 +214,8 @@ internal sealed class TrainerProcesses : IDisposable
     }
 
     internal void WarnOfValidation(string problem) => WarnOnce(problem, ValidationFailed);
+
+    internal void WarnOfLimit(string text) => WarnOnce(text, ValidationFailed ?? Output.Heard);
 
     private void WarnOnce(string? problem, Action<string>? withoutNode)
     {

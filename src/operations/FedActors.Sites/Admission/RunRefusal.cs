@@ -1,3 +1,5 @@
+using FedActors.Learning.Processes;
+
 namespace FedActors.Sites.Admission;
 
 /// <summary>The reason why a site declines a run.</summary>
@@ -30,7 +32,17 @@ internal sealed record RunRefusal(DeclineCause Cause, string ForOperator, string
         Data.Rows: not null, Description: { Schema: null, Protection: not { Privacy: null, ExamplePrivacy: null } },
     }
         ? new(DeclineCause.Misfit, NeedsSchema, $"{NeedsSchema}. The model was {detail}")
-        : new(DeclineCause.Misfit, "its model does not fit the run; the site's log has the reason", detail);
+        : new(DeclineCause.Misfit, "its model does not fit the run; the site's log has the reason", detail)
+        {
+            Failure = NodeFailure.Model,
+        };
+
+    /// <summary>The trainer has too little memory to start. The site's log gets what it has used, and its limit.</summary>
+    public static RunRefusal OfStart(TrainerException lack) => OfFailure(NodeFailure.Memory) with
+    {
+        ForSite = "the trainer has too little memory to load the model"
+            + (lack.Termination is { Reason: var sizes } ? $": {sizes}" : ""),
+    };
 
     /// <summary>A fault of the node. Its text may quote data, so it stays at the site.</summary>
     public static RunRefusal Fault(string text) =>

@@ -93,6 +93,11 @@ internal static class LocalSchema
     {
         string own = HostFailure.MessageOf(error).TrimEnd('.');
         var ofScript = error.Data[typeof(TrainerProcesses)] as TrainerException;
+        if (ofScript is { Kind: TrainerFailure.Memory })
+        {
+            return RunRefusal.OfStart(ofScript);
+        }
+
         bool isOfScript = part.HasOwnData || (part.Options.Federation.Model.IsOfSiteCode && ofScript is not null);
         if (error is not MalformedInputException || error.Data.Contains(typeof(SiteLedgers))
             || NodeFailures.FindShortage(error) is not null

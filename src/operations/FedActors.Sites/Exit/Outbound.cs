@@ -18,7 +18,7 @@ internal static partial class Outbound
         AggregatorMessage.TaskDeclined declined =>
             new AggregatorMessage.TaskDeclined(declined.Key, WithoutException(declined.Reason))
             {
-                IsSpent = declined.IsSpent, OpenedSums = declined.OpenedSums,
+                IsSpent = declined.IsSpent, OpenedSums = declined.OpenedSums, LacksMemory = declined.LacksMemory,
             },
         AggregatorMessage.Secured secured => new AggregatorMessage.Secured(secured.Key, secured.Reply),
         AggregatorMessage.UpdateReady ready => new AggregatorMessage.UpdateReady(ready.Key, Of(ready.Note, metrics)),
@@ -43,6 +43,7 @@ internal static partial class Outbound
     {
         Metrics = note.Metrics?.Where(metric => metrics.Allows(metric) || IsMaskedSize(metric)).OrNull(),
         Check = note.Check,
+        Limit = metrics.Release(note.Limit),
         InputTag = note.InputTag,
         HasMetricProblem = note.HasMetricProblem && metrics.Allows(SiteMetrics.NamedMetrics),
     };

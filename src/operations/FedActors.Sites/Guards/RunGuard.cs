@@ -97,6 +97,19 @@ internal sealed class RunGuard : IRunGuard
 
         Part.Setback = reason;
         Exit.Warn("passed-over", $"run {Part.Run} is skipped: {error.Message}");
+        if (reason.Failure == NodeFailure.Memory && BriefAnnouncement.Read(step).Stage == RunStage.Train)
+        {
+            AwaitModel();
+        }
+    }
+
+    /// <summary>Asks for the final model of a run that the site has accepted, although its node cannot join the rounds.</summary>
+    public void AwaitModel()
+    {
+        if (Part.Description is { Method.IsEvaluation: false })
+        {
+            Node.Models.Collect(Node.Models.Expect(Part));
+        }
     }
 
     public void ForgetRun(Announcement end)

@@ -91,6 +91,12 @@ internal sealed class SessionGuard(RunGuard run, SessionPlan plan, SessionTerms 
     public void DeclineModel(string refusal)
     {
         var usual = RunRefusal.OfModel(Part, refusal);
+        if (usual.Failure is not null && plan.Trains && Part is { } part)
+        {
+            // The site is owed the run's model, although its own does not fit.
+            _results.Enter(part.Run);
+        }
+
         Decline(terms.Code?.Conceal(usual) ?? usual);
     }
 

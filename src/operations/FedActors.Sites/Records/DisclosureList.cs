@@ -41,7 +41,9 @@ internal static class DisclosureList
         new(SendingRuns.Rounds.Where("The evaluation of a network", run => run.Method.IsEvaluation), None,
             "one update of zeros, which confirms that the site takes part"),
         new(SendingRuns.Rounds.IfAllowed(SiteMetrics.Examples | SiteMetrics.Steps), None,
-            "the number of training rows and steps"),
+            "the number of training rows and steps, and any limit on its batches"),
+        new(SendingRuns.Rounds.Where("Training in rounds", run => !run.Method.IsEvaluation), None,
+            "how many layers it trains, if it lacks the memory for all"),
         new(SendingRuns.Rounds.Where(
                     "Training without masks or client-level noise",
                     run => run is { Protection: { IsMasked: false, Privacy: null }, Method.IsEvaluation: false })

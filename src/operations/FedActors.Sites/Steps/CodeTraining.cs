@@ -46,7 +46,7 @@ internal sealed class CodeTraining(RunGuard run) : IRunningCode, IDisposable
         }
         catch (MalformedInputException error) when (error.Data[typeof(TrainerProcesses)] is TrainerException cause)
         {
-            Decline("the trainer failed to start", cause);
+            DeclineStart(cause);
             return null;
         }
         catch (MalformedInputException error)
@@ -149,6 +149,19 @@ internal sealed class CodeTraining(RunGuard run) : IRunningCode, IDisposable
         }
 
         return new(path);
+    }
+
+    private void DeclineStart(TrainerException cause)
+    {
+        if (cause.Kind != TrainerFailure.Memory || !_part.IsAccepted)
+        {
+            Decline("the trainer failed to start", cause);
+            return;
+        }
+
+        Keep(cause.Details);
+        run.Withdraw(_part, RunRefusal.OfStart(cause));
+        run.AwaitModel();
     }
 
     /// <summary>The same code would fail again, but the site can repair its sandbox or find more memory.</summary>

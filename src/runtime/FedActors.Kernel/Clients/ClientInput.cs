@@ -6,7 +6,7 @@ public abstract record ClientInput
     {
     }
 
-    /// <summary>In the result of a step of a task: why the node was unable to do it. The state machine ignores it.</summary>
+    /// <summary>In the result of a step of a task: why the node was unable to do it.</summary>
     internal NodeFailure? Failure { get; init; }
 
     /// <summary>The process has started.</summary>

@@ -37,6 +37,9 @@ public sealed class ClientMachine(ClientId client, long examples, ClientOptions 
     // The last declined task, kept so that the refusal can be resent.
     private (ClientMessage.TrainTask Task, string Reason, bool IsOfTraining)? _declined;
 
+    // Whether no training fits the node's memory. Such tasks are then declined at once, so that no round waits for them.
+    private bool _lacksMemory;
+
     /// <summary>
     /// Whether this client represents a region. A region joins the run only after <see cref="ClientInput.Resized"/>.
     /// </summary>
@@ -108,6 +111,7 @@ public sealed class ClientMachine(ClientId client, long examples, ClientOptions 
             case ClientInput.FetchFailed failed when IsAt(failed.Key, ClientPhase.Fetching): RetryLater(failed.Reason); break;
             case ClientInput.Trained trained when IsAt(trained.Key, ClientPhase.Training): OnTrained(trained.Update); break;
             case ClientInput.TrainingFailed failed when IsAt(failed.Key, ClientPhase.Training):
+                _lacksMemory |= failed.Failure == NodeFailure.TrainingMemory;
                 Decline(failed.Reason, isOfTraining: true);
                 break;
             case ClientInput.Uploaded uploaded when IsAt(uploaded.Key, ClientPhase.Uploading): OnUploaded(uploaded); break;
@@ -235,9 +239,9 @@ public sealed class ClientMachine(ClientId client, long examples, ClientOptions 
         if (_declined is var (declined, reason, _) && declined.Key == task.Key && declined.Terms == task.Terms
             && declined.AsksTheSameAs(task))
         {
-            Send(Sum.Decline(task, reason));
+            SendRefusal(task, reason);
         }
-        else if ((Sum.Validate(task) ?? Rules.Admit(task, _effects)) is { } refusal)
+        else if ((Sum.Validate(task) ?? Rules.Admit(task, _effects) ?? ValidateMemory(task)) is { } refusal)
         {
             EndTask(null, $"replaced by {task.Key}");
             _task = task;
@@ -254,6 +258,12 @@ public sealed class ClientMachine(ClientId client, long examples, ClientOptions 
             Accept(task, Sum.IsNewAttempt(task, isFirstOfSession));
         }
     }
+
+    private string? ValidateMemory(ClientMessage.TrainTask task) =>
+        _lacksMemory && task.Local.Trains ? NodeFailure.TrainingMemory.Describe() : null;
+
+    private void SendRefusal(ClientMessage.TrainTask task, string reason) =>
+        Send(Sum.Decline(task, reason) with { LacksMemory = _lacksMemory });
 
     private void Accept(ClientMessage.TrainTask task, bool isNewAttempt)
     {
@@ -324,6 +334,7 @@ public sealed class ClientMachine(ClientId client, long examples, ClientOptions 
         {
             Region = forRegion,
             StepsExpected = _task.StepsExpected,
+            AllowsLaterLayers = _task.AllowsLaterLayers,
         };
         Emit(new ClientEffect.Train(Work, fetched.Model, training, _task.LastCounted) { Asked = _task });
         if (_isTrainingTimeOver)
@@ -478,7 +489,7 @@ public sealed class ClientMachine(ClientId client, long examples, ClientOptions 
     internal void Decline(string reason, bool isOfTraining = false)
     {
         _declined = (_task!, reason, isOfTraining);
-        Send(Sum.Decline(_task!, reason));
+        SendRefusal(_task!, reason);
         EndTask(null, reason);
     }
 

@@ -17,7 +17,10 @@ internal interface ISiteRules
     /// privacy, all measurements are removed.
     /// </summary>
     UpdateNote Disclose(ClientMessage.TrainTask task, UpdateNote note) => task.MayBeTold == SiteMetrics.All ? note
-        : new UpdateNote(note.Body, note.Examples, note.Steps, null, null, null, note.WithinClip) { Region = note.Region };
+        : new UpdateNote(note.Body, note.Examples, note.Steps, null, null, null, note.WithinClip)
+        {
+            Region = note.Region, Limit = note.Limit,
+        };
 
     /// <summary>
     /// Called before every upload. Returns the reason why the update must not leave the site, or null to allow the upload.

@@ -19,6 +19,14 @@ internal enum NodeFailure
     /// <summary>The training code has thrown an exception, crashed or stopped responding.</summary>
     [JsonStringEnumMemberName("trainer")]
     Trainer,
+
+    /// <summary>The site's model has other tensors than the run's.</summary>
+    [JsonStringEnumMemberName("model")]
+    Model,
+
+    /// <summary>A forward pass fits, but no training does. The node stays in the run, and declines to train.</summary>
+    [JsonStringEnumMemberName("training-memory")]
+    TrainingMemory,
 }
 
 internal static class NodeFailures
@@ -39,6 +47,8 @@ internal static class NodeFailures
         NodeFailure.Memory => "its node ran out of memory",
         NodeFailure.Disk => "its node ran out of disk space",
         NodeFailure.Trainer => "its trainer raised an error or crashed",
+        NodeFailure.Model => "its model does not fit the run",
+        NodeFailure.TrainingMemory => "its node has too little memory to train",
         _ => "its node had an unexpected error",
     };
 }

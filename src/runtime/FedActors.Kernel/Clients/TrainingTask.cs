@@ -31,6 +31,9 @@ public sealed record TrainingTask(ulong RunSeed, RoundNumber Round, ClientId Cli
     /// <inheritdoc cref="ClientMessage.TrainTask.StepsExpected"/>
     internal int? StepsExpected { get; init; }
 
+    /// <inheritdoc cref="ClientMessage.TrainTask.AllowsLaterLayers"/>
+    internal bool AllowsLaterLayers { get; init; }
+
     /// <summary>An additional term that training minimises along with the loss, or null if there is none.</summary>
     public LocalObjective? Objective { get; init; }
 

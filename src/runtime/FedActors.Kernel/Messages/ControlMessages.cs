@@ -98,6 +98,14 @@ public abstract record ClientMessage
             Masked is { NoiseDeviation: null, Setting.MetricSlots: > 0 } && !IsKept && Terms?.Privacy is null
                 && Local.ExamplePrivacy is null;
 
+        /// <summary>
+        /// Whether a site with little memory may train only the later layers. The noise of differential privacy is calibrated
+        /// for whole updates, and the masked sum of deferred updates cannot choose its sites by their layers.
+        /// </summary>
+        internal bool AllowsLaterLayers =>
+            Terms?.Privacy is null && Masked?.NoiseDeviation is null && Local.ExamplePrivacy is null && !IsKept
+                && Deferred is null;
+
         public RoundNumber TrainedFor => Deferred?.Round ?? Key.Round;
 
         public Sha256Digest TrainedFrom => Deferred?.Model ?? Model;
@@ -197,6 +205,10 @@ public abstract record AggregatorMessage
         /// <summary>The encoded sums of this round that the site would unmask again; null if there are none.</summary>
         [MaxLength(2 * OpenedSum.BytesMax)]
         public byte[]? OpenedSums { get; init; }
+
+        /// <summary>Whether the site has too little memory to train, so that it will decline every task that trains.</summary>
+        [System.ComponentModel.DefaultValue(false)]
+        public bool LacksMemory { get; init; }
     }
 
     /// <summary>The client's reply in a stage of secure aggregation.</summary>

@@ -55,6 +55,9 @@ public sealed record UpdateNote(
     /// <summary>The answer to the task's <see cref="AutomaticTask.Bound"/>; null if there is none.</summary>
     public UpdateCheck? Check { get; init; }
 
+    /// <summary>How the site has reduced its task to fit its memory; null if it has not.</summary>
+    public MemoryLimit? Limit { get; init; }
+
     /// <summary>Returns the reason why this update metadata is invalid, or null if it is valid.</summary>
     /// <param name="examplesMax">The number of examples that the site announced.</param>
     public string? Validate(long examplesMax)

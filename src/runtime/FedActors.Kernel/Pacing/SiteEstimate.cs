@@ -24,6 +24,10 @@ internal sealed record SiteEstimate
     /// <summary>The committed rounds that include the site's work.</summary>
     public int Counted { get; set; }
 
+    /// <summary>The part of <see cref="Counted"/> whose rounds asked for class sums instead of training.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public int CountedSums { get; set; }
+
     /// <summary>The attempts that the site missed as a straggler.</summary>
     public int Late { get; set; }
 
@@ -89,6 +93,14 @@ internal sealed record SiteEstimate
     /// <summary>What those tasks showed when the site was last a straggler.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public SlowCause? LastSlowCause { get; set; }
+
+    /// <summary>How the site has last reduced a task to fit its memory; null if it never has.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public MemoryLimit? Limit { get; set; }
+
+    /// <summary>Whether the site has declined a task for lack of memory, and has not trained since.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool LacksMemory { get; set; }
 
     public double UsefulSeconds { get; set; }
 

@@ -75,7 +75,7 @@ internal sealed class SiteTracker
                 break;
             case RunEvent.UpdateLate late when _sites.GetValueOrDefault(late.Client) is { Late: { } task } site
                 && task.Round == late.Key.Round:
-                site.Late = null;
+                (site.Late, site.Estimate.Limit) = (null, late.Limit ?? site.Estimate.Limit);
                 site.End(now, task, late.Counted ? late.Steps : null);
                 break;
             case RunEvent.StoodStill stood when Fleet.Origin is not null: Note(stood.Standstill); break;
@@ -267,6 +267,8 @@ internal sealed class SiteTracker
         TrackedTask? task = site.TakeOpenTask() is { } open ? open with { TrainUntil = ended.Task.TrainUntil } : null;
         SlotOutcome outcome = ended.Task.IsCalledOff ? SlotOutcome.GoesOn : ended.Outcome;
         (site.Outcome, site.WasTransferring) = (outcome, ended.Task.WasTransferring);
+        site.Estimate.Limit = ended.Task.Limit ?? site.Estimate.Limit;
+        site.Estimate.LacksMemory = ended.Task.LacksMemory || (site.Estimate.LacksMemory && ended.Task.Steps == 0);
         if (ended.Task.MayArrive)
         {
             site.Abandon(now);
@@ -300,6 +302,7 @@ internal sealed class SiteTracker
         foreach (TrackedSite site in counted)
         {
             site.Estimate.Counted++;
+            site.Estimate.CountedSums += record.Control?.LastLayer?.SummedIn == record.Round.Value ? 1 : 0;
             site.Estimate.Work += site.Work;
             site.Estimate.Share += site.Rows / total;
         }

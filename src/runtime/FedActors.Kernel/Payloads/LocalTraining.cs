@@ -106,6 +106,9 @@ public sealed record LocalTraining
     /// <summary>What automatic training asks of the site; null in a run with manual settings.</summary>
     public AutomaticTask? Automatic { get; init; }
 
+    /// <summary>Whether the task needs a backward pass, and therefore more memory than scoring does.</summary>
+    internal bool Trains => Automatic?.Sums is null;
+
     /// <summary>Returns the number of optimiser steps for a site with the given number of examples; at least 1.</summary>
     public int StepsOn(long examples)
     {

@@ -129,5 +129,8 @@ internal sealed class CarriedUpdates
 
     private void Report(TaskKey key, ClientId client, bool isCounted, string? detail, bool isVersion) => _round.Report(isVersion
         ? new RunEvent.SlotEnded(key, client, isCounted ? SlotOutcome.Counted : SlotOutcome.Refused, detail)
-        : new RunEvent.UpdateLate(key, client, isCounted) { Steps = isCounted ? NoteOf(key).Steps : 0 });
+        : new RunEvent.UpdateLate(key, client, isCounted)
+        {
+            Steps = isCounted ? NoteOf(key).Steps : 0, Limit = isCounted ? NoteOf(key).Limit : null,
+        });
 }

@@ -17,7 +17,11 @@ public abstract record RoundInput
     public sealed record Accepted(TaskKey Key, ClientId Client, Incarnation Incarnation) : RoundInput;
 
     /// <summary>A client declined its task.</summary>
-    public sealed record Declined(TaskKey Key, ClientId Client, Incarnation Incarnation, string Reason) : RoundInput;
+    public sealed record Declined(TaskKey Key, ClientId Client, Incarnation Incarnation, string Reason) : RoundInput
+    {
+        /// <inheritdoc cref="AggregatorMessage.TaskDeclined.LacksMemory"/>
+        internal bool LacksMemory { get; init; }
+    }
 
     /// <summary>A client has uploaded its update body.</summary>
     public sealed record UpdateReady(TaskKey Key, ClientId Client, Incarnation Incarnation, UpdateNote Note) : RoundInput;

@@ -187,7 +187,7 @@ public sealed class RoundMachine
         bool wasOpen = Slots.IsOpen(input.Key.Slot);
         if (wasOpen)
         {
-            End(input.Key.Slot, SlotOutcome.Declined, input.Reason);
+            End(input.Key.Slot, SlotOutcome.Declined, input.Reason, lacksMemory: input.LacksMemory);
         }
 
         _sum.Leave(input.Key.Slot);
@@ -649,7 +649,7 @@ public sealed class RoundMachine
     private void Answer(int slot, UpdateAnswer outcome, string? detail = null) =>
         Send(slot, new ClientMessage.Answer(Plan.KeyOf(slot), outcome, detail));
 
-    internal void End(int slot, SlotOutcome outcome, string? detail, bool isCalledOff = false)
+    internal void End(int slot, SlotOutcome outcome, string? detail, bool isCalledOff = false, bool lacksMemory = false)
     {
         Slots.End(slot, outcome, detail);
         SiteScore? score = outcome == SlotOutcome.Counted && !_sum.HidesUpdates ? Slots.NoteOf(slot)?.Score : null;
@@ -658,6 +658,8 @@ public sealed class RoundMachine
             outcome == SlotOutcome.Straggler && _setting.Options.Late == LateUpdatePolicy.Carry)
         {
             IsCalledOff = isCalledOff,
+            Limit = Slots.NoteOf(slot)?.Limit,
+            LacksMemory = lacksMemory,
             SeemsAlive = Slots.HasHeartbeat(slot) || _setting.Options.HeartbeatInterval == TimeSpan.Zero
                 || Slots.CountedSlots >= Plan.UploadsWanted,
         };

@@ -81,7 +81,7 @@ public sealed record RoundPlan
     /// <inheritdoc cref="RoundRecord.IsRegrouping"/>
     internal bool IsRegrouping => Attendance is not null && Slots.Count == 0;
 
-    /// <summary>The sites that a regrouping removes from the cohort, and why.</summary>
+    /// <summary>The sites that a regrouping or the masks remove from the cohort, and why.</summary>
     internal IReadOnlyList<(ClientId Client, SlotOutcome Cause)> Leavers { get; init; } = [];
 
     /// <summary>How automatic compression rounds the model's change. It is chosen when the round closes.</summary>

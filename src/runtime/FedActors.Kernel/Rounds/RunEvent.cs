@@ -118,6 +118,8 @@ public abstract record RunEvent
     public sealed record UpdateLate(TaskKey Key, ClientId Client, bool Counted) : RunEvent
     {
         internal int Steps { get; init; }
+
+        internal MemoryLimit? Limit { get; init; }
     }
 
     /// <summary>A user's selection has chosen too few of the available sites for a round. It will be asked again.</summary>
@@ -153,4 +155,10 @@ internal readonly record struct TaskFacts(int Steps, Instant? TrainUntil, bool W
 
     /// <summary>Whether the task was unfinished only because of other sites, or because its attempt was abandoned.</summary>
     public bool IsCalledOff { get; init; }
+
+    /// <inheritdoc cref="UpdateNote.Limit"/>
+    public MemoryLimit? Limit { get; init; }
+
+    /// <inheritdoc cref="AggregatorMessage.TaskDeclined.LacksMemory"/>
+    public bool LacksMemory { get; init; }
 }

@@ -67,12 +67,13 @@ internal sealed class CohortSelector(ICohortSampler sampler, RunMembers members,
     /// </summary>
     private int[] DrawWillingFirst(RoundSetting setting, ReadOnlySpan<int> available, int count, int attempt)
     {
-        if (limits.Unwilling.Count == 0 || setting.Options.Selection.Kind == SelectionKind.Poisson)
+        if ((limits.Unwilling.Count == 0 && members.Small.IsEmpty) || setting.Options.Selection.Kind == SelectionKind.Poisson)
         {
             return Draw(setting, available, count, attempt);
         }
 
-        int[] all = [.. available], willing = [.. all.Where(client => !limits.Unwilling.Contains(new ClientId(client)))];
+        bool WouldDecline(ClientId client) => limits.Unwilling.Contains(client) || members.Small.CannotTrain(client);
+        int[] all = [.. available], willing = [.. all.Where(client => !WouldDecline(new ClientId(client)))];
         int[] asked = Draw(setting, willing, Math.Min(count, willing.Length), attempt);
         return [.. asked, .. all.Except(willing).Take(count - asked.Length)];
     }

@@ -192,6 +192,7 @@ public sealed class RunMachine
             return;
         }
 
+        Members.Small.Hear(client, incarnation, input.Message);
         if (input.Message is AggregatorMessage.TaskDeclined refusal && refusal.Key.Round == Committed.Next)
         {
             _limits.OnDeclined(client, refusal);
@@ -212,7 +213,10 @@ public sealed class RunMachine
                 break;
             case AggregatorMessage.TaskDeclined declined:
                 Assignments.Free(client, declined.Key);
-                StepRound(now, new RoundInput.Declined(declined.Key, client, incarnation, declined.Reason));
+                StepRound(now, new RoundInput.Declined(declined.Key, client, incarnation, declined.Reason)
+                {
+                    LacksMemory = declined.LacksMemory,
+                });
                 break;
             case AggregatorMessage.Secured secured:
                 StepRound(now, new RoundInput.Replied(secured.Key, client, incarnation, secured.Reply));
@@ -540,9 +544,14 @@ public sealed class RunMachine
 
     internal void RetryOrFail(RoundNumber failed, string? reason)
     {
-        if (Attempt >= Options.AttemptsMax || (_limits.Unwilling.Count > 0 && !_schedule.CanDoWithout(_limits.Unwilling)))
+        bool lacksWilling = _limits.Unwilling.Count > 0 && !_schedule.CanDoWithout(_limits.Unwilling);
+        HashSet<ClientId> unable = Members.Small.ListUnable();
+        bool lacksAble = unable.Count > 0
+            && (unable.Count == Roster.Count || !_schedule.CanDoWithout(unable.Union(Roster.ListUnable()).ToHashSet()));
+        if (Attempt >= Options.AttemptsMax || lacksWilling || lacksAble)
         {
-            (RunEndReason end, string detail) = _limits.ExplainEnd($"round {failed} {ShownText.Failed(Attempt)}", reason);
+            string lack = unable.Count == 0 ? "" : $"; {unable.Count} of {Roster.Count} nodes cannot train for lack of memory";
+            (RunEndReason end, string detail) = _limits.ExplainEnd($"round {failed} {ShownText.Failed(Attempt)}{lack}", reason);
             Stop(end, detail);
             return;
         }

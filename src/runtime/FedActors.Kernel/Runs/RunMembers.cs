@@ -28,6 +28,8 @@ internal sealed class RunMembers(RoundOptions options, RoundRules rules, Func<Cl
     /// <summary>The members that are silent, but keep their tasks for now.</summary>
     public SilentMembers Awaited => field ??= new SilentMembers(options, Roster);
 
+    public SmallMembers Small => field ??= new SmallMembers(Roster);
+
     /// <inheritdoc cref="StandstillRecovery.Excuses"/>
     public Func<Instant, bool> IsExcused { get; set; } = _ => false;
 

@@ -76,9 +76,10 @@ internal class SynchronousSchedule(RunMachine run) : Schedule(run)
         RoundOptions options = Run.Options;
         ReadOnlySpan<int> available = ListCandidates();
         int slots = SlotsFor(available.Length);
-        if (slots == 0)
+        int able = Run.Members.Small.CountAble(available);
+        if (slots == 0 || able < Run.UploadsMin)
         {
-            Run.ReportWaiting(available.Length);
+            Run.ReportWaiting(able);
             return null;
         }
 
@@ -96,6 +97,7 @@ internal class SynchronousSchedule(RunMachine run) : Schedule(run)
             Run.Setting, cohort, Run.Members.CapabilitiesOf, attempt, Run.Model, now, deadline,
             Run.Sites.Stragglers.Select(late => Run.Roster.ExamplesOf(late.Client)).Where(examples => examples > 0));
         plan = plan with { UploadsMin = Run.ShiftQuorum.Value ?? plan.UploadsMin };
+        plan = Run.Members.Small.Narrow(plan, Run.Setting, Run.CanSum);
         return options.IsAutoPaced ? _pacer.Pace(plan) : plan;
     }
 

@@ -87,6 +87,11 @@ internal sealed class MaskedSteps(RoundMachine round, TimeSpan stageTimeout, Bud
             case RoundPhase.Charging: BeginOpening(); break;
             // The sum is unmasked only once. If the model could not be stored, it is rebuilt from the same sum.
             case RoundPhase.Closing: round.MakeModel(); break;
+            case RoundPhase.Draining when ExposesEarlierLayers():
+                round.Fail("the sum stays masked, because some sites have trained only the later layers for lack of memory, and "
+                    + $"fewer than {Plan.Masked!.Setting.SurvivorsMin} have trained the earlier ones. Add a site with enough "
+                    + "memory, or let those that train all layers permit own-sums");
+                break;
             default:
                 (round.Phase, _stages.IsBusy) = (RoundPhase.Unmasking, true);
                 round.Emit(new RoundEffect.EndStage(Plan, SecAggStage.Masking));
@@ -97,6 +102,20 @@ internal sealed class MaskedSteps(RoundMachine round, TimeSpan stageTimeout, Bud
     public PrivacyCharge? ChargeOf(CloseResult result) => budget?.ChargeOf(result);
 
     public void Abandon() => round.Emit(new RoundEffect.CancelTimer(RunTimer.Masking));
+
+    /// <summary>A repetition needs all of its sites, and forms a sum that has passed this test before.</summary>
+    private bool ExposesEarlierLayers()
+    {
+        SecAggSetting setting = Plan.Masked!.Setting;
+        if (Plan.IsRepetition || setting.Repeats is not null)
+        {
+            return false;
+        }
+
+        (ClientId, int)[] counted = [.. Slots.Where(outcome => outcome == SlotOutcome.Counted)
+            .Select(slot => (Plan.Slots[slot].Client, Slots.NoteOf(slot)!.Limit?.Layers ?? LayerSums.All))];
+        return LayerSums.ExposeSite(counted, setting.SurvivorsMin, round.Setting.Rules.CapabilitiesOf);
+    }
 
     // The following methods collect the replies of a stage.
 
