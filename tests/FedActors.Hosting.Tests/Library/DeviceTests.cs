@@ -54,6 +54,20 @@ public sealed class DeviceTests : LibraryTest
         Assert.NotEqual(stated, ReadWeights(await SimulateAsync(job, DrawSites(south => south))));
     }
 
+    [Theory]
+    [InlineData(1.9, "later-layers")]
+    [InlineData(1.1, "nothing")]
+    public async Task A_device_without_room_for_all_gradients_stays_and_gives_what_it_can(double weights, string kind)
+    {
+        long memory = (long)(weights * WeightBytes);
+
+        RunResult result = await SimulateAsync(Plain, DrawSites(south => south.With("node.emulate.memory", memory)));
+
+        SiteContribution gave = result.Sites.Single(site => site.Name == "south").Gave[0];
+        Assert.Equal((kind, "memory"), (gave.Kind, gave.Cause));
+        Assert.DoesNotContain(result.Findings, each => each.Kind == "node-failed");
+    }
+
     [Fact]
     public async Task A_site_that_cannot_hold_the_weights_fails_for_memory_and_the_run_goes_on()
     {

@@ -46,11 +46,21 @@ internal sealed class ProcessTrainer(TrainerProcesses processes, int centre, Exa
 
     private static TrainingOutcome.Failed Decline(string reason) => new(reason) { Failure = NodeFailure.TrainingMemory };
 
-    private bool CanPassForward(ReadOnlySpan<float> model) => !processes.Ready.CountsLater
-        && new ProcessEvaluator(processes, centre, examples?.Subset([0]), isTraining: true)
+    private bool CanPassForward(ReadOnlySpan<float> model)
+    {
+        // An emulated device limits only training, so a trial would not show that the weights alone fill it.
+        bool isFull = processes.Limits.FindMemory(centre) <= (long)sizeof(float) * model.Length;
+        if (isFull || processes.Ready.CountsLater)
+        {
+            return false;
+        }
+
+        var firstRow = new ProcessEvaluator(processes, centre, examples?.Subset([0]), isTraining: true)
         {
             Rows = examples is null && processes.Ready.SelectsRows ? [0] : null,
-        }.CanPassForward(model.ToArray());
+        };
+        return firstRow.CanPassForward(model.ToArray());
+    }
 
     private TrainingOutcome TrainWithinMemory(
         string what, TrainingTask task, ReadOnlySpan<float> model, Span<float> update, out bool isExhausted,
