@@ -35,9 +35,9 @@ public sealed partial class ExitTests
         [typeof(AggregatorMessage.UpdateReady)] = "Key Note",
         [typeof(Capabilities)] = "AdaptsEncoding Classes Code Cores DownloadBytesPerSecond ExamplesPerClass HasApprovedEpochs "
             + "MasksMetrics MemoryBytes OtherVersions PermitsChangedSites PermitsOwnSums RefusesChangedSites "
-            + "Trainers UploadBytesPerSecond UploadsMin",
+            + "SendsClassSums Trainers UploadBytesPerSecond UploadsMin",
         [typeof(UpdateNote)] =
-            "Body Check Examples GlobalAccuracy GlobalLoss HasMetricProblem InputTag Limit Metrics Region "
+            "Body Check Examples GlobalAccuracy GlobalLoss HasMetricProblem HoldsSums InputTag Limit Metrics Region "
             + "Score Seal Steps TrainLoss WithinClip",
         [typeof(FedActors.Core.Payloads.UpdateCheck)] = "IsFaulty IsUnbounded Size",
         [typeof(FedActors.Core.Payloads.MemoryLimit)] = "BatchMax IsStated Layers",

@@ -19,7 +19,8 @@ internal sealed class UnequalNodesBench(BenchReport report, DeepSelection select
         string name = draws[0].Task.Name;
         if (selection.HasConsent(Consent))
         {
-            new Rows(report, selection, name, HasMarks: true).Measure([.. draws.Select(draw => new UnequalTrial(draw, true))], _faultCosts);
+            new Rows(report, selection, name, HasMarks: true)
+                .Measure([.. draws.Select(draw => new UnequalTrial(draw, true))], _faultCosts);
         }
 
         if (selection.HasConsent(NoConsent))
@@ -57,7 +58,8 @@ internal sealed class UnequalNodesBench(BenchReport report, DeepSelection select
 
             if (Selection.HasFault(Dropouts))
             {
-                Add("30 % dropouts: cost", [.. trials.Select(each => each.Calm.Accuracy - each.RunWithDropouts().Accuracy)], atMost: 2);
+                double[] costs = [.. trials.Select(each => each.Calm.Accuracy - each.RunWithDropouts().Accuracy)];
+                Add("30 % dropouts: cost", costs, atMost: 2);
             }
 
             if (Selection.HasFault(Departure))
@@ -84,15 +86,18 @@ internal sealed class UnequalNodesBench(BenchReport report, DeepSelection select
             double[] pooled = [.. trials.Select(trial => trial.TrainPooled())];
             double? plain = PlainFedAvg.Train([.. trials.Select(trial => (trial.Draw, trial.Calm.Result))])?.Average();
             Report.Peer($"{Name}, equal machines: pooled", pooled.Average(), "%");
-            Report.Peer($"{Name}, equal machines: plain FedAvg in PyTorch", plain, "%", plain is null ? "PyTorch is missing" : null);
+            Report.Peer(
+                $"{Name}, equal machines: plain FedAvg in PyTorch", plain, "%", plain is null ? "PyTorch is missing" : null);
             Add("equal machines: below pooled", [.. pooled.Zip(trials, (peer, trial) => peer - trial.Calm.Accuracy)], atMost: 3);
         }
 
         private void MeasureSlowHolder(UnequalTrial[] trials)
         {
-            double[] CountCosts(UnequalTrial.Outcome[] runs) => [.. trials.Zip(runs, (each, run) => each.Calm.OwnClasses - run.OwnClasses)];
+            double[] CountCosts(UnequalTrial.Outcome[] runs) =>
+                [.. trials.Zip(runs, (each, run) => each.Calm.OwnClasses - run.OwnClasses)];
             UnequalTrial.Outcome[] slowest = [.. trials.Select(trial => trial.RunWithSlowHolder(100))];
-            Add("20 times slower: cost for its classes", CountCosts([.. trials.Select(each => each.RunWithSlowHolder(20))]), atMost: 5);
+            UnequalTrial.Outcome[] slower = [.. trials.Select(trial => trial.RunWithSlowHolder(20))];
+            Add("20 times slower: cost for its classes", CountCosts(slower), atMost: 5);
             Add("100 times slower: cost for its classes", CountCosts(slowest), atMost: 5);
             double[] times = [.. trials.Zip(slowest, (trial, run) => run.Seconds / trial.WaitForSlowHolder(100).Seconds)];
             Add("100 times slower: time over waiting", times, "times", atMost: 1.0 / 3);
@@ -101,7 +106,8 @@ internal sealed class UnequalNodesBench(BenchReport report, DeepSelection select
         private void MeasureSmallHolder(UnequalTrial[] trials)
         {
             UnequalTrial.Outcome[] runs = [.. trials.Select(trial => trial.RunWithSmallHolder())];
-            Add("a third of the memory: cost", [.. trials.Zip(runs, (trial, run) => trial.Calm.Accuracy - run.Accuracy)], atMost: 1);
+            double[] costs = [.. trials.Zip(runs, (trial, run) => trial.Calm.Accuracy - run.Accuracy)];
+            Add("a third of the memory: cost", costs, atMost: 1);
             Report.Ours(
                 $"{Name}, a third of the memory: rounds that count it", runs.Average(run => run.HolderShare), "%",
                 atLeast: HasMarks ? 90 : null);

@@ -3,7 +3,7 @@ using static TorchSharp.torch;
 
 namespace FedActors.Bench.Deep;
 
-/// <summary>One draw of four sites with their own classes, which a job with the default settings trains under each fault.</summary>
+/// <summary>One draw of four sites with their own classes, which a default job trains under each fault.</summary>
 /// <param name="consents">Whether the sites permit own-sums.</param>
 internal sealed class UnequalTrial(DeepTrial draw, bool consents)
 {
@@ -21,7 +21,8 @@ internal sealed class UnequalTrial(DeepTrial draw, bool consents)
 
     public Outcome RunWithSlowHolder(double factor) => RunWithHolder(Job, site => site.SlowerBy(factor));
 
-    public Outcome WaitForSlowHolder(double factor) => RunWithHolder(Job.With("run.deadline", "10h"), site => site.SlowerBy(factor));
+    public Outcome WaitForSlowHolder(double factor) =>
+        RunWithHolder(Job.With("run.deadline", "10h"), site => site.SlowerBy(factor));
 
     public Outcome RunWithLeavingHolder() => RunWithHolder(Job, site => site.DropsOut(Calm.Rounds / 5));
 
@@ -66,6 +67,7 @@ internal sealed class UnequalTrial(DeepTrial draw, bool consents)
 
         public double Seconds => Result.Rounds.Sum(round => round.Duration.TotalSeconds);
 
-        public double HolderShare => Result.Rounds.Average(round => round.Contributors.Contains(DeepTask.NameSite(Holder)) ? 100 : 0);
+        public double HolderShare =>
+            Result.Rounds.Average(round => round.Contributors.Contains(DeepTask.NameSite(Holder)) ? 100 : 0);
     }
 }

@@ -22,7 +22,7 @@ internal partial record Finding
     /// <param name="HasLackedSites">Whether a site was absent for a part of the training.</param>
     public sealed record ClassMissed(IReadOnlyList<string> Classes, bool IsRestricted, bool HasLackedSites) : Note
     {
-        /// <summary>Whether a site has not permitted the sums from which the network's last layer would have been fitted.</summary>
+        /// <summary>Whether a site has not permitted the sums for a fit of the network's last layer.</summary>
         [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
         public bool LacksSums { get; init; }
 

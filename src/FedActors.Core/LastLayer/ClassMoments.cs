@@ -30,8 +30,7 @@ internal sealed class ClassMoments(int classes, int width)
 
     public static long CountValues(int classes, int width) => (classes * (1L + width)) + SymmetricSystem.PackedLength(width);
 
-    /// <summary>Rounding leaves a trace in the count of a class that no site has added.</summary>
-    public bool Has(int label) => label < classes && Counts[label] >= 0.5;
+    public bool Has(int label) => label < classes && Counts[label] > 0;
 
     /// <param name="weight">The number of the class's rows that this one stands for.</param>
     public void Add(int label, ReadOnlySpan<double> features, double weight)

@@ -2,7 +2,7 @@ using System.Numerics.Tensors;
 
 namespace FedActors.Core.LastLayer;
 
-/// <summary>Linear discriminant analysis as a network's last layer. Decision record 115 gives the reasons for the constants.</summary>
+/// <summary>Linear discriminant analysis as a network's last layer. Decision record 115 explains the constants.</summary>
 internal static class Discriminant
 {
     /// <summary>The covariance moves this far towards a multiple of the identity.</summary>
@@ -40,7 +40,8 @@ internal static class Discriminant
     {
         double[] covariance = moments.ComputeCovariance();
         int[] diagonal = [.. Enumerable.Range(0, moments.Width).Select(each => SymmetricSystem.At(each, each))];
-        double variance = Math.Max(diagonal.Average(at => covariance[at]), VarianceShareMin * moments.Magnitude * moments.Magnitude);
+        double least = VarianceShareMin * moments.Magnitude * moments.Magnitude;
+        double variance = Math.Max(diagonal.Average(at => covariance[at]), least);
         TensorPrimitives.Multiply(covariance, 1 - Shrinkage, covariance);
         Array.ForEach(diagonal, at => covariance[at] += Shrinkage * variance);
         return new SymmetricSystem(covariance, moments.Width);

@@ -13,7 +13,8 @@ internal sealed record LinearLayer(TensorShape Weights, TensorShape Biases)
     {
         Dictionary<string, TensorShape> trained = shape.Tensors.Where(tensor => !tensor.IsBuffer).ToDictionary(each => each.Name);
         return from weights in shape.Tensors
-               where weights is { IsBuffer: false, Dimensions.Count: 2 } && weights.Name.EndsWith(WeightName, StringComparison.Ordinal)
+               where weights is { IsBuffer: false, Dimensions.Count: 2 }
+               where weights.Name.EndsWith(WeightName, StringComparison.Ordinal)
                let biases = trained.GetValueOrDefault(weights.Name[..^WeightName.Length] + BiasName)
                where biases?.Dimensions is [var outputs] && outputs == weights.Dimensions[0]
                select new LinearLayer(weights, biases);

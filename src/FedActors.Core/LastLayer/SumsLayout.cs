@@ -4,11 +4,11 @@ namespace FedActors.Core.LastLayer;
 
 /// <summary>
 /// Places <see cref="ClassMoments"/> in the trained tensors of a vector of the model's shape, so that they are masked, sent and
-/// stored like an update. If the products of all the layer's inputs do not fit, neighbouring inputs are averaged into one feature.
+/// stored like an update. If the products of all the layer's inputs do not fit, neighbouring inputs are averaged.
 /// </summary>
 internal sealed class SumsLayout
 {
-    /// <summary>A site limits each scaled feature to this size, so that the products stay within <see cref="ValueMax"/>.</summary>
+    /// <summary>The bounds on a scaled feature, and therefore on a value of the update.</summary>
     public const double FeatureMax = 31, ValueMax = 1024;
 
     // The work of a site and of the seed node grows with the square and the cube of the width.

@@ -66,6 +66,7 @@ public sealed record MetricsPolicy
     {
         Region = note.Region,
         Check = note.Check,
+        HoldsSums = note.HoldsSums,
         Limit = Release(note.Limit),
         Metrics = Release(note.Metrics, secrets),
         HasMetricProblem = note.HasMetricProblem && Allows(SiteMetrics.NamedMetrics),

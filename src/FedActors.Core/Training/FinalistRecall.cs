@@ -81,8 +81,8 @@ internal sealed class FinalistRecall(RunOptions options, Func<int, bool> permits
         bool isUnseen = latest.SelectMany(score => score.Sites).Intersect(asked).Except(best.Cohort).Any();
 
         // A site that returns is no newcomer, so the others must have measured the model's lead.
-        bool hasNewcomer = best.Round < control.ArrivedAt - 1;
-        bool isDue = control.HasRecentJoin(round) && best.Round < control.JoinedAt && (hasNewcomer || MeasureLead(best, latest) > 0);
+        bool hasReason = best.Round < control.ArrivedAt - 1 || MeasureLead(best, latest) > 0;
+        bool isDue = control.HasRecentJoin(round) && best.Round < control.JoinedAt && hasReason;
 
         // A new fit takes the newcomer in, unless the sites distil an absent class instead.
         bool distils = options.Automatic!.Distils && control.Protection?.Classes is not null;

@@ -19,7 +19,7 @@ internal sealed class LastLayerPlanner(RunOptions options, Func<ClientId, Capabi
     /// <summary>The last round that leaves another one to validate the fit.</summary>
     private int LastChance => options.RoundsMax - 1;
 
-    /// <summary>Noise and clipping would ruin the sums, and a robust rule or a stated strategy would take them for updates.</summary>
+    /// <summary>Noise and clipping would ruin the sums, and a rule or a stated strategy would take them for updates.</summary>
     private bool IsAllowed => options is
     {
         Automatic: { FitsLastLayer: true, WhyNotValidated: null, ChoosesOptimizer: true }, Shape: not null, Rule: null,
@@ -27,17 +27,18 @@ internal sealed class LastLayerPlanner(RunOptions options, Func<ClientId, Capabi
     };
 
     /// <summary>Begins, continues or ends a series of rounds that ask for sums.</summary>
+    /// <param name="asksAll">Whether the round asks all sites instead of a sample.</param>
     /// <param name="areSumsNeeded">Whether training alone would not teach the model every site's rows.</param>
-    public TrainingControl Plan(TrainingControl control, RoundPlan plan, bool areSumsNeeded)
+    public TrainingControl Plan(TrainingControl control, RoundPlan plan, bool asksAll, bool areSumsNeeded)
     {
-        if (!IsAllowed || (!areSumsNeeded && control.LastLayer is null))
+        if (!IsAllowed || !asksAll || (!areSumsNeeded && control.LastLayer is null))
         {
-            return control;
+            return control with { LastLayer = control.LastLayer is { } idle ? idle with { Series = null } : null };
         }
 
         // The sum of a class's only holder is that site's own, and sums of different cohorts reveal their difference.
         Capabilities?[] sites = [.. plan.Slots.Select(slot => capabilitiesOf(slot.Client))];
-        bool lacksConsent = sites.Any(site => site is not { PermitsOwnSums: true });
+        bool lacksConsent = sites.Any(site => site is not { SendsClassSums: true });
         LayerFitting fitting = (control.LastLayer ?? new LayerFitting(Due: FirstRound)) with { LacksConsent = lacksConsent };
         if (lacksConsent || !MayAsk(control, plan))
         {
@@ -45,7 +46,8 @@ internal sealed class LastLayerPlanner(RunOptions options, Func<ClientId, Capabi
         }
 
         int round = plan.Round.Value;
-        int[] held = [.. sites.SelectMany(site => site!.Classes ?? []).Where(label => label is >= 0 and < Capabilities.ClassesMax).Distinct()];
+        IEnumerable<int> listed = sites.SelectMany(site => site!.Classes ?? []);
+        int[] held = [.. listed.Where(label => label is >= 0 and < Capabilities.ClassesMax).Distinct()];
         bool hasNewcomer = control.ArrivedAt > Math.Max(fitting.SummedIn, control.Return?.Round ?? 0);
         if (hasNewcomer && ChooseReturn(control, fitting, held, round) is { } back)
         {
@@ -59,18 +61,29 @@ internal sealed class LastLayerPlanner(RunOptions options, Func<ClientId, Capabi
     }
 
     /// <summary>Returns the round's task, which trains unless a series is running.</summary>
-    public LocalTraining Ask(TrainingControl control, LocalTraining local)
+    public LocalTraining Ask(TrainingControl control, int round, LocalTraining local)
     {
-        if (control.LastLayer is not { Series: { } series } fitting)
+        if (control.LastLayer is not { } fitting)
         {
             return local;
+        }
+
+        AutomaticTask usual = local.Automatic!;
+        if (fitting.Series is not { } series)
+        {
+            bool repeats = options.HidesUpdates && fitting.SummedIn == round - 1 && fitting.Last?.Round != round - 1;
+            return local with { Automatic = usual with { RepeatsModel = repeats } };
         }
 
         var sums = new ClassSumsTask(FindLayer(fitting, series)!.Weights.Name, fitting.Scale);
         return local with
         {
             StepsMax = 0, Epochs = 1, Compression = UpdateCompression.None,
-            Automatic = new(Validates: true, MayLowerRate: false) { Sums = sums, Protection = local.Automatic!.Protection },
+            Automatic = new(Validates: true, MayLowerRate: false)
+            {
+                Sums = sums, Protection = usual.Protection, PrefersOwnStatistics = usual.PrefersOwnStatistics,
+                ComparesStatistics = usual.PrefersOwnStatistics,
+            },
         };
     }
 
@@ -93,9 +106,10 @@ internal sealed class LastLayerPlanner(RunOptions options, Func<ClientId, Capabi
                 {
                     Last = new LayerFit(series with { Sums = fitted.Sums }, round, result.NextModel), Scale = fitted.Scale,
                 },
-                SumsOutcome.Empty => fitting with { Rejected = fitting.Rejected + 1 },
+                SumsOutcome.Empty when fitting.Last is null => fitting with { Rejected = fitting.Rejected + 1 },
                 SumsOutcome.Misscaled misscaled when hasTime => fitting with { Scale = misscaled.Scale },
-                SumsOutcome.Incomplete part when hasTime && awaitsSite => fitting with { Series = series with { Sums = part.Sums } },
+                SumsOutcome.Incomplete part when hasTime && awaitsSite =>
+                    fitting with { Series = series with { Sums = part.Sums } },
                 _ => Schedule(fitting with { Failures = fitting.Failures + 1 }, round),
             },
         };
@@ -105,7 +119,8 @@ internal sealed class LastLayerPlanner(RunOptions options, Func<ClientId, Capabi
     /// <param name="model">The model that the round has scored.</param>
     public TrainingControl Judge(TrainingControl control, Finalist model)
     {
-        ValidationScore[] trained = [.. (control.Evidence?.Latest ?? []).Where(score => model.FindScore(score.Sites) is not null)];
+        IReadOnlyList<ValidationScore> latest = control.Evidence?.Latest ?? [];
+        ValidationScore[] trained = [.. latest.Where(score => model.FindScore(score.Sites) is not null)];
         if (!model.IsFitted || trained is [])
         {
             return control;
@@ -114,7 +129,10 @@ internal sealed class LastLayerPlanner(RunOptions options, Func<ClientId, Capabi
         LayerFitting fitting = control.LastLayer!;
         double negligible = NegligibleShare * (control.History?.First ?? 0);
         bool hasLost = Election.PoolOn(model, trained) > (StepKind.Overfit * ValidationScore.Pool(trained)) + negligible;
-        return control with { LastLayer = Schedule(fitting with { Failures = hasLost ? fitting.Failures + 1 : 0 }, model.Round) };
+        LayerFitting judged = Schedule(fitting with { Failures = hasLost ? fitting.Failures + 1 : 0 }, model.Round);
+
+        // The round may itself have asked for a newcomer's sums.
+        return control with { LastLayer = judged with { Series = fitting.Series } };
     }
 
     private LayerFitting Schedule(LayerFitting fitting, int round)

@@ -30,6 +30,13 @@ internal sealed class LastLayerStep(
         return outcome;
     }
 
+    /// <summary>The server's momentum belongs to the layer that is replaced.</summary>
+    public static void ForgetCourse(LinearLayer layer, Span<float> own)
+    {
+        own.Slice(layer.Weights.Offset, layer.Weights.Length).Clear();
+        own.Slice(layer.Biases.Offset, layer.Biases.Length).Clear();
+    }
+
     private SumsOutcome Fit(IClosedSum sum, Span<float> next, Span<float> own)
     {
         ClassMoments moments = Layout.Read(sum);
@@ -53,7 +60,7 @@ internal sealed class LastLayerStep(
         }
 
         Discriminant.Fit(moments, Layout, plan.Local.ClassWeights, next);
-        ForgetCourse(own);
+        ForgetCourse(Layout.Layer, own);
         return new SumsOutcome.Fitted(Store(moments), scale);
     }
 
@@ -69,14 +76,5 @@ internal sealed class LastLayerStep(
         var stored = new ModelVector(shape);
         Layout.Write(moments, divisor: 1, stored.Values);
         return store(stored);
-    }
-
-    /// <summary>The server's momentum belongs to the layer that is replaced.</summary>
-    private void ForgetCourse(Span<float> own)
-    {
-        foreach (TensorShape tensor in (TensorShape[])[Layout.Layer.Weights, Layout.Layer.Biases])
-        {
-            own.Slice(tensor.Offset, tensor.Length).Clear();
-        }
     }
 }

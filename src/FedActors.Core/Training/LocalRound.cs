@@ -49,8 +49,9 @@ internal static class LocalRound
             trained = trained with { Examples = Math.Clamp(tested?.Examples ?? 1, 1, trained.Examples) };
         }
 
-        // A trainer that knows no class sums has trained instead, and a site's own bound on updates would distort them.
-        if (task.Local.Automatic is { Sums: not null } && !(trained.HasSums && centre is { PermitsOwnSums: true, ClipNorm: null }))
+        // A trainer that knows no class sums has trained instead.
+        bool holdsSums = task.Local.Automatic is { Sums: not null };
+        if (holdsSums && !(trained.HasSums && centre.SendsClassSums))
         {
             Array.Clear(update);
         }
@@ -79,6 +80,8 @@ internal static class LocalRound
             return new LocalUpdate.None(failure);
         }
 
+        // The difference from the last round's masked sum of scores would be this site's own.
+        bool hidesScores = task.Local.Automatic is { RepeatsModel: true } && !centre.SendsClassSums;
         return new LocalUpdate.Ready(update, new UpdateNote(
             Sha256Digest.Of(update),
             trained.Examples,
@@ -89,7 +92,8 @@ internal static class LocalRound
             task.Local.TellWithinClip ? isWithinClip : null,
             Score: score)
         {
-            Metrics = (tested?.Metrics).Tested().Concat(guard.Filter(trained.Metrics ?? [])).OrNull(),
+            Metrics = hidesScores ? null : (tested?.Metrics).Tested().Concat(guard.Filter(trained.Metrics ?? [])).OrNull(),
+            HoldsSums = holdsSums,
             Check = guard.Describe(update, isFaulty),
             Limit = trained.Limit,
             HasMetricProblem = tested?.Problem is not null || trained.HasMetricProblem,
@@ -181,7 +185,7 @@ internal sealed record LocalCentre(ITrainer Trainer) : ISiteWork
     public int? ValidationMin { get; init; }
 
     /// <summary>Whether the site lets the seed node learn its class sums. Otherwise it sends zeros in their place.</summary>
-    public bool PermitsOwnSums { get; init; } = true;
+    public bool SendsClassSums { get; init; } = true;
 
     /// <summary>The reason why the site declines evaluation-only runs; null if it can evaluate.</summary>
     public string? EvaluationFlaw { get; init; }

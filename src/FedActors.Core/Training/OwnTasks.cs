@@ -40,7 +40,8 @@ internal static class OwnTasks
     {
         bool mayChoose = AreAdapted(options) && options.Automatic is { ShortensTasks: true, ChoosesEnd: false };
         bool isValidated = control is { History: not null, AnnealsAfter: null };
-        bool stillHelps = control.OwnEpochs is not null && round - (control.Evidence?.WinnerRound ?? round) <= RoundsWithoutGainMax;
+        bool stillHelps =
+            control.OwnEpochs is not null && round - (control.Evidence?.WinnerRound ?? round) <= RoundsWithoutGainMax;
         if (!mayChoose || !isAllowed || !isValidated || !(round == 2 || stillHelps))
         {
             return control with { OwnEpochs = null };

@@ -33,6 +33,9 @@ internal sealed class TrainingController
         _recall = new FinalistRecall(options, site => capabilitiesOf(new ClientId(site)) is { PermitsOwnSums: true });
     }
 
+    /// <inheritdoc cref="RoundRules.CannotTrain"/>
+    public Predicate<ClientId> CannotTrain { get; init; } = _ => false;
+
     /// <summary>Gives the round its tasks.</summary>
     public RoundPlan Plan(RoundPlan plan, TrainingControl? before, bool isShift = false)
     {
@@ -43,21 +46,19 @@ internal sealed class TrainingController
         TrainingControl control = _protection.Plan(before, _attendance.AdmitNewcomers(before, plan), plan);
         control = _steps.For(control).Plan(control, plan.Round.Value, _attendance.AsksAll(control));
         IReadOnlyList<int>?[] classes = ListClasses(plan);
-        if (_attendance.AsksAll(control))
-        {
-            control = _lastLayer.Plan(control, plan, AreClassesUnlike(control, classes));
-            bool isTaken = control.LastLayer?.Series is not null || control.Return?.Round == plan.Round.Value;
-            control = isTaken ? control : _recall.Plan(control, plan);
-        }
-
+        bool areSumsNeeded = AreClassesUnlike(control, classes) || plan.Slots.Any(slot => CannotTrain(slot.Client));
+        control = _lastLayer.Plan(control, plan, _attendance.AsksAll(control), areSumsNeeded);
+        bool isTaken = control.LastLayer?.Series is not null || control.Return?.Round == plan.Round.Value;
+        control = _attendance.AsksAll(control) && !isTaken ? _recall.Plan(control, plan) : control;
         control = OwnTasks.Plan(_options, CompareClasses(control, classes), classes);
         bool acceptsEpochs = !plan.Slots.Any(slot => _capabilitiesOf(slot.Client) is { HasApprovedEpochs: true });
         control = OwnTasks.Lengthen(_options, control, plan.Round.Value, acceptsEpochs && !AreClassesUnlike(control, classes));
         LocalTraining local = new AutomaticRound(_options, control, plan.Round.Value).Local;
-        local = _lastLayer.Ask(control, StatisticsPlanner.Plan(control, plan.Round.Value, local));
+        local = _lastLayer.Ask(control, plan.Round.Value, StatisticsPlanner.Plan(control, plan.Round.Value, local));
         if (local.Automatic is { Sums: not null })
         {
-            return plan with { Control = control, Local = local, Slots = [.. plan.Slots.Select(slot => slot with { Local = null })] };
+            PlannedSlot[] unsized = [.. plan.Slots.Select(slot => slot with { Local = null })];
+            return plan with { Control = control, Local = local, Slots = unsized };
         }
 
         PlannedSlot Resize(PlannedSlot slot) => slot.Local is not { } own ? slot : slot with
@@ -72,7 +73,7 @@ internal sealed class TrainingController
     /// finalists know none of them.
     /// </summary>
     public TrainingControl CatchUpAfterGrowth(TrainingControl control, int round) =>
-        _attendance.Prolong(control, round) with { Evidence = ValidationEvidence.None };
+        _attendance.Prolong(control, round) with { Evidence = ValidationEvidence.None, LastLayer = null };
 
     /// <summary>Adds the validation loss, the best model and the next decisions to a round's record.</summary>
     /// <param name="best">The best model before this round.</param>

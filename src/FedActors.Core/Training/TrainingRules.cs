@@ -13,7 +13,7 @@ internal sealed class TrainingRules(RunOptions options) : RoundRules(options)
     private StepKinds Steps => field ??= new(options, site => LinkSeconds(CapabilitiesOf(site)));
 
     private TrainingController? Controller =>
-        options.Automatic is null ? null : field ??= new(options, IsMember, CapabilitiesOf, Steps);
+        options.Automatic is null ? null : field ??= new(options, IsMember, CapabilitiesOf, Steps) { CannotTrain = CannotTrain };
 
     public override bool LearnsTimes => _sizer.IsOn || options.Automatic is { LengthensTasks: true };
 

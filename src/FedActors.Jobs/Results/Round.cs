@@ -87,6 +87,8 @@ public sealed class Round
         UpdateCount updates = _row is null
             ? new(Contributors.Count, Carried: 0, Contributors.Count + Stragglers.Count + Dropouts.Count + Refused.Count)
             : new(_row.Accepted - _row.Carried, _row.Carried, _row.Asked);
-        return $"round {Number}: {updates.Describe()}{loss}";
+        string fitted = HasFittedLayer ? ", last layer fitted" : "";
+        string back = ReturnedTo is null ? "" : $", back to the model of round {ReturnedTo}";
+        return $"round {Number}: {updates.Describe()}{loss}{fitted}{back}";
     }
 }

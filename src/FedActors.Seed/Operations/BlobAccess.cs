@@ -9,9 +9,9 @@ internal sealed class BlobAccess(SeedState state, RunCatalog runs, int modelsKep
 
     /// <summary>
     /// Whether a blob holds totals to which the disclosure threshold has not been applied: sums of columns or scores, or a
-    /// computation's query or intermediate state.
+    /// computation's query or intermediate state. Class sums count too, because they can be one site's own.
     /// </summary>
-    public bool HoldsRawTotals(Sha256Digest blob) => Candidates(blob).Any(last =>
+    public bool HoldsRawTotals(Sha256Digest blob) => HoldsClassSums(blob, Candidates(blob)) || Candidates(blob).Any(last =>
         (QueryBlob.IsOfComputation(last) || runs.RecordOf(last.RunId) is { Kind: RunKind.ColumnSums or RunKind.Scores })
         && runs.Journal().Read(last.RunId)
             .Any(record => record.ServerVectors == blob || (record.NextModel == blob && !QueryBlob.IsResult(record))));
@@ -37,6 +37,11 @@ internal sealed class BlobAccess(SeedState state, RunCatalog runs, int modelsKep
         // Runs with the same settings share their initial model, which this run's sites have not influenced.
         ILookup<bool, RoundRecord> byExclusion =
             candidates.ToLookup(last => last.RunId != owedRun && !caller.MayFetch(last.RunId));
+        if (HoldsClassSums(blob, candidates))
+        {
+            return true;
+        }
+
         return candidates.Any(last => QueryBlob.IsOfComputation(last) && (last.ServerVectors == blob
                 || (QueryBlob.IsResult(last) && last.NextModel == blob) || runs.Find(last.RunId)?.StartingWeights == blob))
             || (byExclusion[true].Any(last => Keeps(last) && !IsInitial(runs.Find(last.RunId), blob))
@@ -47,6 +52,12 @@ internal sealed class BlobAccess(SeedState state, RunCatalog runs, int modelsKep
 
     private static bool IsInitial(RegisteredRun? run, Sha256Digest blob) =>
         run?.InitialModel == blob || run?.WholeModel == blob || run?.StartingWeights == blob || run?.CodeArchive == blob;
+
+    private bool HoldsClassSums(Sha256Digest blob, IEnumerable<RoundRecord> candidates) => candidates
+        .Where(last => last.Control?.LastLayer is { SummedIn: > 0 } && last.NextModel != blob && last.Best?.Model != blob)
+        .SelectMany(last => runs.Journal().Read(last.RunId))
+        .Select(record => record.Control?.LastLayer)
+        .Any(fitting => fitting?.Series?.Sums == blob || fitting?.Last?.Series.Sums == blob);
 
     private bool IsKeptBy(string run, Sha256Digest blob) =>
         runs.Store.Records.BlobsOf(run).Contains(blob) || runs.Store.BlobsOf(run, modelsKept).Contains(blob);

@@ -8,9 +8,10 @@ namespace FedActors.Torch.Training;
 internal static class LayerInputs
 {
     // The weaver adds this field, which each thread has for itself.
-    private static readonly FieldInfo Observer = typeof(Linear).GetField("Observer", BindingFlags.NonPublic | BindingFlags.Static)!;
+    private static readonly FieldInfo Observer =
+        typeof(Linear).GetField("Observer", BindingFlags.NonPublic | BindingFlags.Static)!;
 
-    /// <summary>Returns the inputs row by row; none if the layer is tied, is not the last, or does not get one row each.</summary>
+    /// <summary>Returns the inputs row by row; none if the layer is tied, is not the last, or gets sequences.</summary>
     /// <param name="weights">The name of the layer's weights.</param>
     public static float[] Collect(nn.Module module, string weights, Action evaluate)
     {

@@ -189,7 +189,8 @@ internal sealed partial class NetworkTrainer(NetworkSource source, string device
 
             if (asked.WantsInputsOf is { } layer)
             {
-                return (new() { Examples = examples.Count }, LayerInputs.Collect(Network.Module, layer, () => Pass(asked, examples)));
+                float[] inputs = LayerInputs.Collect(Network.Module, layer, () => Pass(asked, examples));
+                return (new() { Examples = examples.Count }, inputs);
             }
 
             if (!asked.WantsStatistics)

@@ -11,17 +11,14 @@ internal static class LinearObserver
 {
     public static void Insert(ModuleDefinition module)
     {
-        TypeReference Import(TypeReference type)
-        {
-            type.GetElementType().Scope = module.TypeSystem.CoreLibrary;
-            return type;
-        }
+        void Import(TypeReference type) => type.GetElementType().Scope = module.TypeSystem.CoreLibrary;
 
         TypeDefinition linear = module.GetType("TorchSharp.Modules.Linear");
         MethodReference invoke = module.ImportReference(typeof(Action<object, object>).GetMethod(nameof(Action.Invoke)));
         MethodReference perThread = module.ImportReference(typeof(ThreadStaticAttribute).GetConstructor([]));
         Import(perThread.DeclaringType);
-        var observer = new FieldDefinition("Observer", FieldAttributes.Private | FieldAttributes.Static, Import(invoke.DeclaringType));
+        Import(invoke.DeclaringType);
+        var observer = new FieldDefinition("Observer", FieldAttributes.Private | FieldAttributes.Static, invoke.DeclaringType);
         observer.CustomAttributes.Add(new CustomAttribute(perThread));
         linear.Fields.Add(observer);
 

@@ -58,13 +58,28 @@ public sealed class LastLayerTests : LibraryTest
         Assert.Equal([10, 40, 40, 40], result.Rounds.Select(round => Math.Round(round.Metrics["train_steps"])));
     }
 
-    [Fact]
-    public async Task A_newcomers_classes_need_one_sum()
+    [Theory]
+    [InlineData(3)]
+    [InlineData(10)]
+    public async Task A_newcomers_classes_need_one_sum(int round)
     {
-        RunResult result = await SimulateAsync(Train, Draw((site, number) => number == 3 ? site.Joins(10) : site));
+        Site[] sites = Draw((site, number) => number == 3 ? site.Joins(round) : site);
 
+        RunResult result = await SimulateAsync(Train with { Rounds = round + 1 }, sites);
+
+        Assert.Equal(round, ListFits(result).Last());
         Assert.InRange(FindWorstClass<Plain>(result), 0.85, 1);
-        Assert.All(result.Rounds, round => Assert.Null(round.ReturnedTo));
+    }
+
+    [Fact]
+    public async Task A_fit_that_validates_worse_is_undone_and_not_repeated_soon()
+    {
+        RunResult result = await SimulateAsync(Train with { Rounds = 16 }, Draw());
+
+        Assert.Equal([2, 7], ListFits(result));
+        Assert.True(result.Round(8).ValidationLoss > 1.05 * result.Round(7).ValidationLoss);
+        Assert.Equal(6, result.Round(9).ReturnedTo);
+        Assert.EndsWith("back to the model of round 6", $"{result.Round(9)}");
     }
 
     [Theory]
@@ -120,7 +135,8 @@ public sealed class LastLayerTests : LibraryTest
     {
         async Task<float[]> FitAsync(int rowsOfRareClass)
         {
-            Site[] sites = [.. Draw()[..3], CreateSite(3, [.. Enumerable.Repeat(6, 60), .. Enumerable.Repeat(7, rowsOfRareClass)], 1)];
+            int[] labels = [.. Enumerable.Repeat(6, 60), .. Enumerable.Repeat(7, rowsOfRareClass)];
+            Site[] sites = [.. Draw()[..3], CreateSite(3, labels, 1)];
             RunResult result = await SimulateAsync(Train with { Rounds = 3 }, sites);
             using Plain network = result.Model.ToModule<Plain>();
             return [.. network.Head.weight[7].data<float>()];

@@ -32,7 +32,10 @@ public sealed class OwnTaskTests : LibraryTest
         ILookup<bool, long[]> loops = Loops.Where(loop => loop.Site == "s0").ToLookup(loop => loop.Round > 0, loop => loop.Rows);
         long[] heldOut = loops[false].First();
         Assert.Equal(10, heldOut.Length);
-        Assert.All(loops[true], rows => Assert.Equal(Enumerable.Sequence(0L, 69, 1), rows.Concat(heldOut).Order()));
+        Assert.All(loops[true], rows => Assert.Equal(Enumerable.Sequence(0L, 69, 1), rows.Distinct().Concat(heldOut).Order()));
+
+        // From round 2, two alike sites train two epochs.
+        Assert.Equal([60, 60, 60, 120, 120, 120], loops[true].Select(rows => rows.Length));
         Assert.Equal(6, loops[true].DistinctBy(rows => string.Join(' ', rows)).Count());
         Assert.All(result.Rounds, round => Assert.NotNull(round.ValidationLoss));
     }

@@ -85,7 +85,8 @@ internal sealed class ContributionMeter(
                 _own = _ownNext;
                 _pending.Clear();
                 break;
-            case RunEvent.RoundCommitted:
+            case RunEvent.RoundCommitted committed:
+                FollowServer(committed.Record);
                 RoundsMissed++;
                 break;
         }
@@ -95,7 +96,7 @@ internal sealed class ContributionMeter(
     {
         Evaluation whole = evaluator.Evaluate(model);
         _pending.Clear();
-        if (_plan is not { } plan || _updates.Count == 0 || models(plan.Model) is not { } current)
+        if (_plan is not { } plan || _updates.Count == 0 || plan.AsksForSums || models(plan.Model) is not { } current)
         {
             return whole;
         }
@@ -128,6 +129,20 @@ internal sealed class ContributionMeter(
     }
 
     public ScoreCounts? Score(ReadOnlyMemory<float> model) => evaluator.Score(model);
+
+    /// <summary>A fit of the last layer and a return are no steps, but they change the server's momentum.</summary>
+    private void FollowServer(RoundRecord record)
+    {
+        if (record.HasFittedLayer && _own is not null && models(record.NextModel) is { } model)
+        {
+            LastLayerStep.ForgetCourse(SumsLayout.Find(model.Shape, _plan!.Local.Automatic!.Sums!)!.Layer, _own.Values);
+        }
+        else if (record.Return is not null && _ownNext is not null)
+        {
+            _own = _ownNext;
+            FinalistRecall.ForgetCourse(run, _own.Values);
+        }
+    }
 
     /// <summary>
     /// Returns the model that the round would have produced from the remaining updates. If no updates remain, returns the

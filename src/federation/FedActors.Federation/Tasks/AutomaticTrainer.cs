@@ -129,10 +129,13 @@ internal sealed class AutomaticTrainer(
         Divided divided = DividedFor(task);
         _sums ??= new SiteClassSums(examples, divided.Rows, groups, task.ValidationMin ?? FederationOptions.CellMinDefault);
         double? loss = _protection.Apply(task, model, divided.LossOf).Loss;
+        bool compares = task.Local.Automatic!.ComparesStatistics && loss is not null;
+        float[]? adapted = compares ? MeasureStatistics(model) : null;
+        double? ownLoss = adapted is null ? null : _protection.Apply(task, adapted, divided.LossOf).Loss;
         return new TrainingOutcome.Trained(Examples, Steps: 0, TrainLoss: null, GlobalModel: null)
         {
             HasSums = MeasureInputs is not null && _sums.Write(asked, shape, model, MeasureInputs, update),
-            Metrics = Report(AutomaticTask.LossName, loss).OrNull(),
+            Metrics = Report(AutomaticTask.LossName, loss).Concat(Report(AutomaticTask.OwnLossName, ownLoss)).OrNull(),
         };
     }
 

@@ -8,8 +8,6 @@ internal delegate float[]? LayerInputMeter(ExampleSet examples, float[] model, s
 /// <summary>A site's answers to a <see cref="ClassSumsTask"/>. A class of too few people adds nothing to any sum.</summary>
 internal sealed class SiteClassSums
 {
-    private const int RowsOfClassMin = 32;
-
     private readonly ExampleSet _examples;
     private readonly int[] _rows;
     private readonly ExampleSet? _sample;
@@ -21,14 +19,14 @@ internal sealed class SiteClassSums
     {
         _examples = examples;
         ILookup<int, int> all = GroupByClass(Enumerable.Range(0, examples.Count)), trained = GroupByClass(training);
-        int rowsMax = Math.Max(RowsOfClassMin, ClassSumsTask.RowsMax / Math.Max(1, all.Count));
+        int rowsMax = Math.Max(peopleMin, ClassSumsTask.RowsMax / Math.Max(1, all.Count));
         bool IsLargeEnough(int[] rows) => rows.DistinctBy(row => groups?[row] ?? row).Count() >= peopleMin;
 
         // A class that reaches the threshold only with its validation rows needs those too.
         _rows =
         [
             .. all.SelectMany(same => new[] { trained[same.Key], same }
-                .Select(rows => Thin([.. rows], Math.Max(rowsMax, peopleMin))).FirstOrDefault(IsLargeEnough) ?? []).Order(),
+                .Select(rows => Thin([.. rows], rowsMax)).FirstOrDefault(IsLargeEnough) ?? []).Order(),
         ];
         _sample = _rows is [] ? null : examples.Subset(_rows);
     }
@@ -48,7 +46,7 @@ internal sealed class SiteClassSums
             return false;
         }
 
-        (IReadOnlyList<long> rows, IReadOnlyList<long> drawn) = (ProcessSites.CountClasses(_examples)!, ProcessSites.CountClasses(_sample)!);
+        IReadOnlyList<long> rows = ProcessSites.CountClasses(_examples)!, drawn = ProcessSites.CountClasses(_sample)!;
         ClassMoments moments = layout.CreateMoments();
         for (int row = 0; row < _rows.Length; row++)
         {

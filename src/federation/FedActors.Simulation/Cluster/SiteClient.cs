@@ -296,6 +296,7 @@ internal sealed class SiteClient : IClientPort, ITrainingService
         ? new Capabilities(1, run.Task.Demand.MemoryBytesMin, [ClusterTask.TrainerKind])
         {
             MasksMetrics = true, AdaptsEncoding = true, PermitsOwnSums = run.Cluster.Options.PermitsOwnSums,
+            SendsClassSums = run.Cluster.Options.PermitsOwnSums,
             Classes = run.Options.Automatic is { WhyNotValidated: null } && site is { } client
                 ? Capabilities.ListClasses(run.Task.ExamplesPerClassOf(client), FederationOptions.CellMinDefault) : null,
         }

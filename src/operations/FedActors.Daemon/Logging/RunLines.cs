@@ -201,7 +201,8 @@ internal sealed class RunLines(ILogger log, Func<ClientId, string> nameOf, int r
 
         if (record.Return is { } returned)
         {
-            Say(LogLevel.Information, "model-return", $"round {round}: {returned.Describe()}", ("round", round), ("to", returned.To));
+            Say(LogLevel.Information, "model-return", $"round {round}: {returned.Describe()}",
+                ("round", round), ("to", returned.To));
         }
 
         if (_lastRoundLine is { } last && now - last < RoundLineEvery && round < roundsMax)

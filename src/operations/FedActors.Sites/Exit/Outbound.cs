@@ -43,6 +43,7 @@ internal static partial class Outbound
     {
         Metrics = note.Metrics?.Where(metric => metrics.Allows(metric) || IsMaskedSize(metric)).OrNull(),
         Check = note.Check,
+        HoldsSums = note.HoldsSums,
         Limit = metrics.Release(note.Limit),
         InputTag = note.InputTag,
         HasMetricProblem = note.HasMetricProblem && metrics.Allows(SiteMetrics.NamedMetrics),
@@ -72,6 +73,7 @@ internal static partial class Outbound
             RefusesChangedSites = claims.RefusesChangedSites,
             PermitsChangedSites = claims.PermitsChangedSites,
             PermitsOwnSums = claims.PermitsOwnSums,
+            SendsClassSums = claims.SendsClassSums,
             HasApprovedEpochs = claims.HasApprovedEpochs,
         };
     }

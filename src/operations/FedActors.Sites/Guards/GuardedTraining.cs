@@ -57,7 +57,7 @@ internal sealed class GuardedTraining
         // A noisy loss would mislead the run, and its noise would average out over the rounds.
         ValidationMin = Rules.Metrics is { Noise: 0 } policy && policy.Allows(SiteMetrics.TestLoss)
             ? Math.Max(Rules.CellMin, DataSetRules.CellMinDefault) : int.MaxValue,
-        PermitsOwnSums = NodeClient.PermitsOwnSums(Part),
+        SendsClassSums = NodeClient.SendsClassSums(Part, _task),
         Memory = _memory,
         Strategies = _options.Federation.Strategy.Catalogue,
     };

@@ -28,6 +28,7 @@ internal static class NodeClient
             : CapabilitiesOf(options, task) with
             {
                 UploadsMin = quorum > 1 ? quorum : null, Classes = ListClasses(task, part), PermitsOwnSums = PermitsOwnSums(part),
+                SendsClassSums = SendsClassSums(part, task),
                 HasApprovedEpochs = part is { NeedsApproval: true },
                 OtherVersions = part?.Code?.Requirements.OtherVersions is [_, ..] versions
                     ? ShownText.Shorten(string.Join(", ", versions), Capabilities.VersionsLengthMax / 4) : null,
@@ -36,9 +37,10 @@ internal static class NodeClient
         return security.CreateClient(number, task?.Trainer.Examples ?? 1, options.Federation.Clients, capabilities);
     }
 
-    /// <inheritdoc cref="Capabilities.PermitsOwnSums"/>
-    public static bool PermitsOwnSums(SiteRun? part) =>
-        part is { IsManual: false, Rules.PermitsOwnSumsInTraining: true, Description.Method.Automatic.Validates: true };
+    /// <summary>The sums show the site's classes and their sizes, and neither noise nor clipping can cover them.</summary>
+    public static bool SendsClassSums(SiteRun? part, NodeTask task) =>
+        PermitsOwnSums(part) && task.ClipNorm is null && part!.Rules.Metrics is { Noise: 0 } metrics
+        && metrics.Allows(SiteMetrics.Columns | SiteMetrics.Examples | SiteMetrics.TestLoss);
 
     /// <summary>
     /// Opens the storage for a trained but uncommitted update. An update that was trained with different settings or data is
@@ -72,6 +74,9 @@ internal static class NodeClient
     /// <summary>An automatic run needs the site's classes to protect them if the site drops out.</summary>
     private static int[]? ListClasses(NodeTask task, SiteRun? part) => part is { Description.Method.Automatic.Validates: true }
         ? Capabilities.ListClasses(task.ExamplesPerClass ?? task.Dataset?.CountClasses(), part.Rules.RowsMin) : null;
+
+    private static bool PermitsOwnSums(SiteRun? part) =>
+        part is { IsManual: false, Rules.PermitsOwnSumsInTraining: true, Description.Method.Automatic.Validates: true };
 
     private static Capabilities CapabilitiesOf(NodeOptions options, NodeTask task)
     {

@@ -74,7 +74,7 @@ internal static class DisclosureList
             Hidden, $"in some rounds, if this site permits own-sums, {ClassSums}, which masks do not hide if no other site has "
                 + "the class")
         {
-            Remark = "They [replace the update](training.md#the-last-layer-is-fitted-to-sums), and omit classes below the threshold",
+            Remark = "They [replace the update](training.md#the-last-layer-is-fitted-to-sums), and omit small classes",
         },
         new(Automatic.Where("Automatic training without a table", run => !run.AgreesOnColumns).IfAllowed(SiteMetrics.Columns),
             None, "which of the model's classes this site holds"),

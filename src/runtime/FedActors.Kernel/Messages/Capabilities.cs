@@ -44,9 +44,13 @@ public sealed record Capabilities(
     [DefaultValue(false)]
     public bool PermitsChangedSites { get; init; }
 
-    /// <summary>Whether the site consents that an automatic run learns its class sums, and its loss under masks.</summary>
+    /// <summary>Whether the site consents that an automatic run under masks scores one model with and without it.</summary>
     [DefaultValue(false)]
     public bool PermitsOwnSums { get; init; }
+
+    /// <summary>Whether the site's policy lets it send the class sums to which a last layer is fitted.</summary>
+    [DefaultValue(false)]
+    public bool SendsClassSums { get; init; }
 
     /// <summary>Whether the site's steward has approved the run's epochs, so that no task may have more.</summary>
     [DefaultValue(false)]

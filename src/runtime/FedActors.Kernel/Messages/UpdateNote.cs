@@ -55,6 +55,10 @@ public sealed record UpdateNote(
     /// <summary>The answer to the task's <see cref="AutomaticTask.Bound"/>; null if there is none.</summary>
     public UpdateCheck? Check { get; init; }
 
+    /// <summary>Whether the body answers <see cref="AutomaticTask.Sums"/>. A masked update does not say so.</summary>
+    [DefaultValue(false)]
+    public bool HoldsSums { get; init; }
+
     /// <summary>How the site has reduced its task to fit its memory; null if it has not.</summary>
     public MemoryLimit? Limit { get; init; }
 

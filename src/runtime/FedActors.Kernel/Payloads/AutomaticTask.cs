@@ -74,6 +74,11 @@ public sealed record AutomaticTask(bool Validates, bool MayLowerRate)
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public ClassSumsTask? Sums { get; init; }
 
+    /// <summary>Whether the received model makes the same predictions as that of the last round.</summary>
+    [DefaultValue(false)]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool RepeatsModel { get; init; }
+
     /// <summary>Large sites hold out a smaller share, so that validating costs no more than a round's training.</summary>
     internal static int FoldsFor(long rows) => Math.Max(Folds, (int)(Math.Sqrt(rows) / 15));
 }

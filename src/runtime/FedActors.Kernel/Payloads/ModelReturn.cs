@@ -4,7 +4,8 @@ namespace FedActors.Core.Payloads;
 /// <param name="Round">The round whose next model is the earlier one.</param>
 /// <param name="To">The round that made that model.</param>
 internal sealed record ModelReturn(
-    int Round, int To, Sha256Digest Model, [property: JsonConverter(typeof(RecordConverters.Word<ReturnCause>))] ReturnCause Cause)
+    int Round, int To, Sha256Digest Model,
+    [property: JsonConverter(typeof(RecordConverters.Word<ReturnCause>))] ReturnCause Cause)
 {
     public string Describe() => $"the run goes back to the model of round {To}, " + Cause switch
     {

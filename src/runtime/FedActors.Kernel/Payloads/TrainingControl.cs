@@ -57,7 +57,7 @@ internal sealed record TrainingControl(long Rows, long SiteRows, IReadOnlyList<i
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public int? OwnSteps { get; init; }
 
-    /// <summary>The epochs of a user's network while they make up for few stated rounds; null if it trains the usual ones.</summary>
+    /// <summary>The epochs of a user's network while they make up for few stated rounds; otherwise null.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public int? OwnEpochs { get; init; }
 

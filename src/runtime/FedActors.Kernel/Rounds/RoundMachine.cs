@@ -316,7 +316,7 @@ public sealed class RoundMachine
     private void Admit(int slot, UpdateNote note)
     {
         PlannedSlot planned = Plan.Slots[slot];
-        if ((planned.Validate(note) ?? Receipts.Validate(note, Plan.Model)) is { } reason)
+        if ((planned.Validate(note) ?? Plan.ValidateKind(note) ?? Receipts.Validate(note, Plan.Model)) is { } reason)
         {
             Refuse(slot, note, reason);
             CloseIfSettled();

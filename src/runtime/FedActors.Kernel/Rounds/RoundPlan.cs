@@ -121,6 +121,11 @@ public sealed record RoundPlan
         Query is { IsSampled: true } && Attendance?.Cohort.FirstOrDefault(seat => seat.Client == client) is { } own
             ? 1.0 / own.Stride : 1;
 
+    /// <summary>A new leader may give the key of a task for class sums to a training task, or the other way round.</summary>
+    internal string? ValidateKind(UpdateNote note) => Masked is null && note.HoldsSums != AsksForSums
+        ? "the update answers another kind of task than this attempt has"
+        : null;
+
     /// <summary>Returns the task key of the given slot.</summary>
     public TaskKey KeyOf(int slot) => new(Round, Attempt, slot);
 

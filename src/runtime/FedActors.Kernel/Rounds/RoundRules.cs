@@ -12,6 +12,9 @@ internal class RoundRules(RoundOptions options)
 
     public Func<ClientId, bool> IsMember { get; set; } = _ => true;
 
+    /// <summary>Whether a member has memory only for a forward pass.</summary>
+    public Predicate<ClientId> CannotTrain { get; set; } = _ => false;
+
     /// <summary>Whether the round that is being planned has the lowered quorum of a shift.</summary>
     public Func<bool> IsShift { get; set; } = () => false;
 

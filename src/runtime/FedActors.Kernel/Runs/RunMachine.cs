@@ -32,6 +32,7 @@ public sealed class RunMachine
         Members = new RunMembers(options, Setting.Rules, HasWork);
         Setting.Rules.CapabilitiesOf = Members.CapabilitiesOf;
         Setting.Rules.IsMember = site => Members.Roster.IsMember(site, Members.Roster.IncarnationOf(site));
+        Setting.Rules.CannotTrain = Members.Small.CannotTrain;
         Assignments = new Assignments(Roster);
         Deadlines = new AdaptiveDeadline(options);
         _late = new LateUpdates(options);
