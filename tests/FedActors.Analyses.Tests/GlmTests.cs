@@ -1,5 +1,6 @@
 using FedActors.Analyses.Numerics;
 using FedActors.Core.Randomness;
+using FedActors.Core.Vectors;
 
 namespace FedActors.Analyses.Tests;
 

@@ -108,7 +108,7 @@ internal static class CentreSurvey
 
     private static CentreRow Row(FederatedTask task, ParticipationBook known, ContributionMeter? contributions, int centre, Evaluation? evaluation)
     {
-        Contribution? worth = contributions?.Of(centre);
+        SiteGain? worth = contributions?.Of(centre);
         long examples = task.Processes?.ExamplesMax is not null && known.Of(centre).Examples > 0 ? known.Of(centre).Examples
             : task.ExpectedExamplesOf(new ClientId(centre));
         return CentreRow.Of(centre, examples, known.Of(centre)) with

@@ -14,9 +14,9 @@ namespace FedActors.Federation.SiteEvaluation;
 internal sealed class ContributionMeter(
     RunOptions run, Strategy strategy, IEvaluator evaluator, Func<Sha256Digest, ModelVector?> models, IRangeRunner? ranges = null) : IEvaluator
 {
-    private readonly Dictionary<int, Contribution> _worth = [];
+    private readonly Dictionary<int, SiteGain> _worth = [];
     private readonly List<(FoldOrder Order, float[] Values)> _updates = [];
-    private readonly List<(int Client, Contribution Worth)> _pending = [];
+    private readonly List<(int Client, SiteGain Worth)> _pending = [];
     private RoundPlan? _plan;
     private Sha256Digest _sum;
 
@@ -50,7 +50,7 @@ internal sealed class ContributionMeter(
     }
 
     /// <summary>Returns the given site's total contribution so far.</summary>
-    public Contribution Of(int client) => _worth.GetValueOrDefault(client);
+    public SiteGain Of(int client) => _worth.GetValueOrDefault(client);
 
     /// <summary>
     /// The number of rounds that could not be measured, because a failover interrupted the round or an earlier process computed
@@ -76,10 +76,10 @@ internal sealed class ContributionMeter(
                 _pending.Clear();
                 break;
             case RunEvent.RoundCommitted committed when committed.Record.SumDigest == _sum && _pending.Count > 0:
-                foreach ((int client, Contribution worth) in _pending)
+                foreach ((int client, SiteGain worth) in _pending)
                 {
-                    Contribution before = Of(client);
-                    _worth[client] = new Contribution(before.LossGain + worth.LossGain, worth.AccuracyGain + (before.AccuracyGain ?? 0));
+                    SiteGain before = Of(client);
+                    _worth[client] = new SiteGain(before.LossGain + worth.LossGain, worth.AccuracyGain + (before.AccuracyGain ?? 0));
                 }
 
                 _own = _ownNext;
@@ -121,7 +121,7 @@ internal sealed class ContributionMeter(
         {
             Invariant.Require(sum.Subtract(values, order.Weight, ranges).IsFolded);
             Evaluation rest = evaluator.Evaluate(Without(plan, sum, current, without));
-            _pending.Add((order.Client.Value, new Contribution(rest.Loss - whole.Loss, whole.Accuracy - rest.Accuracy)));
+            _pending.Add((order.Client.Value, new SiteGain(rest.Loss - whole.Loss, whole.Accuracy - rest.Accuracy)));
             Invariant.Require(sum.Fold(values, order.Weight, ranges).IsFolded);
         }
 
@@ -173,4 +173,4 @@ internal sealed class ContributionMeter(
 
 /// <summary>One site's contribution to the model, summed over all rounds that included an update from the site.</summary>
 /// <param name="AccuracyGain">The total gain in accuracy; null if accuracy does not apply to the model.</param>
-internal readonly record struct Contribution(double LossGain, double? AccuracyGain);
+internal readonly record struct SiteGain(double LossGain, double? AccuracyGain);
