@@ -179,11 +179,20 @@ public sealed class InitColumnsTests : IDisposable
     }
 
     [Theory]
-    [InlineData("west:data.csv.dates=day-first", "no argument west=FILE")]
+    [InlineData("west:data.csv.dates=day-first", "no site of that name")]
     [InlineData("data.csv.dates=day-first", "expected SITE:path=value")]
     [InlineData("east:run.rounds=3", "run.rounds is no setting of one site")]
     public void A_setting_for_one_site_needs_that_site_and_a_setting_of_a_node(string value, string problem) =>
         Assert.Contains(problem, Try(FormatInit($"{Trees} --set-at {value}")).Errors);
+
+    [Fact]
+    public void A_site_without_a_table_takes_its_own_settings()
+    {
+        CliOutcome made = Try("init north south --no-run --set data.source=none --to study --set-at north:trainer.batch-max=8");
+
+        bool HasLimit(string site) => File.ReadAllText(_directory[$"study/kits/{site}/node.conf"]).Contains("batch-max = 8");
+        Assert.Equal((0, true, false), (made.Code, HasLimit("north"), HasLimit("south")));
+    }
 
     [Fact]
     public void A_private_run_with_declared_columns_asks_about_a_doubled_table()

@@ -8,14 +8,14 @@ internal static class InitSiteSettings
 
     public static string Format(string site, string setting) => $"{Option.Name} {CommandText.Quote($"{site}:{setting}")}";
 
-    /// <exception cref="UsageException">A value is malformed, or names no site with data.</exception>
+    /// <exception cref="UsageException">A value is malformed, or names no site.</exception>
     public static IReadOnlyList<InitSite> Apply(IReadOnlyList<InitSite> sites, string[] values)
     {
         ILookup<string, string> bySite = values.Select(Parse).ToLookup(each => each.Site, each => each.Setting);
-        string[] known = [.. sites.Where(site => site.File is not null).Select(site => site.Name)];
+        string[] known = [.. sites.Select(site => site.Name)];
         if (bySite.Select(own => own.Key).Except(known).FirstOrDefault() is { } unknown)
         {
-            throw new UsageException($"{Option.Name} names {unknown}, but the command has no argument {unknown}=FILE.");
+            throw new UsageException($"{Option.Name} names {unknown}, but the command has no site of that name.");
         }
 
         return [.. sites.Select(site => site with { Settings = [.. site.Settings, .. bySite[site.Name]] })];

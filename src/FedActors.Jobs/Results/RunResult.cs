@@ -163,6 +163,10 @@ public sealed record SiteParticipation(string Name, int RoundsCounted, int Round
 
     /// <summary>What has happened to the site, oldest first.</summary>
     public IReadOnlyList<SiteIncident> Incidents { get; init; } = [];
+
+    /// <summary>Returns one line for a log.</summary>
+    public override string ToString() => string.Join(
+        "; ", [$"{Name}: counted in {RoundsCounted}, missed {RoundsMissed}", .. Gave.Select(each => each.Description)]);
 }
 
 /// <summary>One way in which a site has contributed to training.</summary>

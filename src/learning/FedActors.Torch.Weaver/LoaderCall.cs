@@ -3,12 +3,36 @@ using Mono.Cecil.Cil;
 
 namespace FedActors.Torch.Weaver;
 
-/// <summary>Lets FedActors load libtorch before TorchSharp searches for it, also in a program that uses tensors first.</summary>
+/// <summary>Lets FedActors load libtorch before TorchSharp needs it, also in a program that uses TorchSharp first.</summary>
 internal static class LoaderCall
 {
     public static void Insert(ModuleDefinition module)
     {
-        MethodDefinition search = module.GetType("TorchSharp.torch").Methods.Single(method => method.Name == "LoadNativeBackend");
+        Prepend(module, module.GetType("TorchSharp.torch").Methods.Single(method => method.Name == "LoadNativeBackend"));
+
+        // A layer's constructor can call native code before anything has made TorchSharp search for it.
+        Prepend(module, EnsureInitialiser(module, module.GetType("TorchSharp.PInvoke.NativeMethods")));
+    }
+
+    /// <summary>Returns a static constructor that runs before the first call of any of the type's methods.</summary>
+    private static MethodDefinition EnsureInitialiser(ModuleDefinition module, TypeDefinition type)
+    {
+        const MethodAttributes Initialiser = MethodAttributes.Private | MethodAttributes.Static | MethodAttributes.HideBySig
+            | MethodAttributes.SpecialName | MethodAttributes.RTSpecialName;
+        type.IsBeforeFieldInit = false;
+        if (type.Methods.SingleOrDefault(method => method is { IsConstructor: true, IsStatic: true }) is { } existing)
+        {
+            return existing;
+        }
+
+        var created = new MethodDefinition(".cctor", Initialiser, module.TypeSystem.Void);
+        created.Body.Instructions.Add(Instruction.Create(OpCodes.Ret));
+        type.Methods.Add(created);
+        return created;
+    }
+
+    private static void Prepend(ModuleDefinition module, MethodDefinition method)
+    {
         MethodReference create = module.ImportReference(
             typeof(Activator).GetMethod(nameof(Activator.CreateInstance), [typeof(string), typeof(string)]));
         create.DeclaringType.Scope = module.TypeSystem.CoreLibrary;
@@ -23,7 +47,7 @@ internal static class LoaderCall
         ];
         foreach ((int index, Instruction instruction) in call.Index())
         {
-            search.Body.Instructions.Insert(index, instruction);
+            method.Body.Instructions.Insert(index, instruction);
         }
     }
 }

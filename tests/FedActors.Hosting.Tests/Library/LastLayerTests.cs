@@ -34,6 +34,7 @@ public sealed class LastLayerTests : LibraryTest
         RunResult result = await Create(isSimulated, Draw()).RunAsync(job, Cancellation);
 
         Assert.Equal([2, 7], ListFits(result).Take(2));
+        Assert.Equal("site-0: counted in 12, missed 0; whole tasks", $"{result.Sites[0]}");
         Assert.InRange(FindWorstClass<Plain>(result), 0.85, 1);
     }
 

@@ -14,7 +14,8 @@ internal sealed class DisclosedScores
     private const string CausesOfNoScore =
         "A site gives none if it has no test rows, was absent when the run ended, or does not list \"test-scores\" in "
         + "node.policy.metrics, or if the model has diverged. Counts below node.policy.cell-min need a masked sum of three "
-        + "sites with node.policy.cell-min-scope = all-sites, or a higher data.test-share";
+        + "sites with node.policy.cell-min-scope = all-sites, or a higher data.test-share. Code that loads its own data must "
+        + "return its own test examples";
 
     private const string CausesOfNoCounts =
         "A site gives those counts if its node.policy.metrics lists \"test-scores\". Counts below its node.policy.cell-min need "

@@ -206,6 +206,10 @@ internal sealed record UnscoredRun(
         return evidence with { Sites = sites, HasRealSites = hasRealSites };
     }
 
+    private ModelSummary NoTestRows => Task.Processes is { Ready.Examples.Count: > 0 }
+        ? ModelSummary.None("your code has no test examples. Return some from LoadData, or pass test= to fedactors.tasks")
+        : ModelSummaries.NoTestRows;
+
     private ModelSummary? SummariseScores(ModelScores test, CentresSummary sites) => test switch
     {
         // The loss of a user's network or script need not be the log loss.
@@ -216,8 +220,8 @@ internal sealed record UnscoredRun(
         { Global.Metrics: [_, ..] } => ModelSummaries.OnlyNamed,
         { Global: not null } => ModelSummary.None("the evaluation gave no usable predictions. The model may have diverged"),
         _ when sites.IsOfCentresOnly => ModelSummaries.OnlyPersonal,
-        _ when sites is { Summary: null, MeasuredOn: "train" } => ModelSummaries.NoTestRows,
-        _ when sites.Summary is null && WithholdsSiteScores && Task.Evaluator is null => ModelSummaries.NoTestRows,
+        _ when sites is { Summary: null, MeasuredOn: "train" } => NoTestRows,
+        _ when sites.Summary is null && WithholdsSiteScores && Task.Evaluator is null => NoTestRows,
         _ => sites.Summary,
     };
 
