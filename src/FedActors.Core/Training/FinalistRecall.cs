@@ -84,9 +84,8 @@ internal sealed class FinalistRecall(RunOptions options, Func<int, bool> permits
         bool hasReason = best.Round < control.ArrivedAt - 1 || MeasureLead(best, latest) > 0;
         bool isDue = control.HasRecentJoin(round) && best.Round < control.JoinedAt && hasReason;
 
-        // A new fit takes the newcomer in, unless the sites distil an absent class instead.
-        bool distils = options.Automatic!.Distils && control.Protection?.Classes is not null;
-        bool canFitAgain = control.LastLayer is { Last: not null, LacksConsent: false } && !distils;
+        // A new fit takes the newcomer in without discarding any training.
+        bool canFitAgain = control.LastLayer is { Last: not null, LacksConsent: false };
         return isUnseen && isDue && !canFitAgain && !MayLeadByOvershoot(control, best, round)
             && !IsOvertaken(control, best, latest);
     }

@@ -40,6 +40,8 @@ internal sealed class LastLayerPlanner(RunOptions options, Func<ClientId, Capabi
         Capabilities?[] sites = [.. plan.Slots.Select(slot => capabilitiesOf(slot.Client))];
         bool lacksConsent = sites.Any(site => site is not { SendsClassSums: true });
         LayerFitting fitting = (control.LastLayer ?? new LayerFitting(Due: FirstRound)) with { LacksConsent = lacksConsent };
+        bool hasStoppedFalling = plan.Round.Value - control.WaitsSince > IntervalMin;
+        fitting = fitting with { AwaitsHolders = lacksConsent && (fitting.AwaitsHolders || hasStoppedFalling) };
         if (lacksConsent || !MayAsk(control, plan))
         {
             return control with { LastLayer = fitting with { Series = null } };
@@ -168,11 +170,11 @@ internal sealed class LastLayerPlanner(RunOptions options, Func<ClientId, Capabi
 
     /// <summary>
     /// An absent site's sums are valid only for the features on which they were measured. A newcomer's classes therefore join
-    /// them in the last fitted model, unless the sites can distil the absent classes.
+    /// them in the last fitted model.
     /// </summary>
     private ModelReturn? ChooseReturn(TrainingControl control, LayerFitting fitting, int[] held, int round)
     {
-        if (fitting.Last is not { } fit || options.Automatic!.Distils || round >= LastChance)
+        if (fitting.Last is not { } fit || round >= LastChance)
         {
             return null;
         }

@@ -49,6 +49,27 @@ public sealed class LastLayerTests : LibraryTest
         Assert.Empty(ListFits(result));
     }
 
+    [Theory]
+    [InlineData(true, 0, 0.5)]
+    [InlineData(false, 0.9, 1.2)]
+    public async Task Without_a_fit_a_slow_holder_gets_whole_tasks_once_the_loss_stops_falling(
+        bool consents, double least, double most)
+    {
+        // The holder's 100 rows take this long at a hundredth of the usual speed.
+        const double TaskSeconds = 10;
+        Site Prepare(Site site, int number) => number switch
+        {
+            0 => site.SlowerBy(100),
+            1 when !consents => site.With("node.policy.permissions", Array.Empty<string>()),
+            _ => site,
+        };
+
+        // At this rate, the loss soon stops falling noticeably.
+        RunResult result = await SimulateAsync(Train with { Rounds = 40, LearningRate = 1e-7 }, Draw(Prepare));
+
+        Assert.InRange(result.Rounds[^1].Duration.TotalSeconds / TaskSeconds, least, most);
+    }
+
     [Fact]
     public async Task Alike_sites_train_in_every_round_with_the_steps_of_pooled_training()
     {

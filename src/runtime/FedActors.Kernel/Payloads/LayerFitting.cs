@@ -16,6 +16,9 @@ internal sealed record LayerFitting(int Due)
     /// <summary>Whether a site of the last round has not permitted its own sums.</summary>
     public bool LacksConsent { get; init; }
 
+    /// <summary>Whether a class's slow holders get time for whole tasks, because no fit makes up for short ones.</summary>
+    public bool AwaitsHolders { get; init; }
+
     /// <summary>The last round that asked for sums; 0 if none has.</summary>
     public int SummedIn { get; init; }
 

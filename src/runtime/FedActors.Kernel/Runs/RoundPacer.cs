@@ -152,7 +152,8 @@ internal sealed class RoundPacer(RunMachine run)
 
         // Outside a sample, other sites may have the same class.
         bool asksAll = Options.SelectsAll || Options.CohortSize >= run.Sites.Fleet.Sites.Count;
-        return Bounded(asksAll ? ExtendForClasses(known, pace, workMin) : pace);
+        double ofHolders = plan.Control?.LastLayer is { AwaitsHolders: true } ? 1 : workMin;
+        return Bounded(asksAll ? ExtendForClasses(known, pace, ofHolders) : pace);
     }
 
     private bool AwaitsWholeTasks(RoundPlan plan, SiteSpeed[] known) =>
