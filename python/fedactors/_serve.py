@@ -132,8 +132,8 @@ def tasks(
                     run = functools.partial(evaluator.measure, wanted, False, centre)
                     pipe.write(EVALUATED, {"examples": 0}, _statistics.measure(trained, run))
                 elif text.get("wants_inputs_of"):
-                    run = functools.partial(evaluator.pass_once, wanted, centre)
-                    pipe.write(EVALUATED, {"examples": 0}, _layer_inputs.collect(trained, text["wants_inputs_of"], run))
+                    forward = functools.partial(evaluator.pass_once, wanted, centre)
+                    pipe.write(EVALUATED, {"examples": 0}, _layer_inputs.collect(trained, text["wants_inputs_of"], forward))
                 else:
                     pipe.write(EVALUATED, *evaluator.measure(wanted, text["wants_answers"], centre))
         except Exception as error:

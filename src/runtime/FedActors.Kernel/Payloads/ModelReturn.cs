@@ -3,9 +3,7 @@ namespace FedActors.Core.Payloads;
 /// <summary>An automatic run's return to an earlier model, from which training continues.</summary>
 /// <param name="Round">The round whose next model is the earlier one.</param>
 /// <param name="To">The round that made that model.</param>
-internal sealed record ModelReturn(
-    int Round, int To, Sha256Digest Model,
-    [property: JsonConverter(typeof(RecordConverters.Word<ReturnCause>))] ReturnCause Cause)
+internal sealed record ModelReturn(int Round, int To, Sha256Digest Model, ReturnCause Cause)
 {
     public string Describe() => $"the run goes back to the model of round {To}, " + Cause switch
     {
@@ -15,6 +13,7 @@ internal sealed record ModelReturn(
     };
 }
 
+[JsonConverter(typeof(JsonStringEnumConverter<ReturnCause>))]
 internal enum ReturnCause
 {
     Newcomer,
