@@ -55,8 +55,6 @@ public sealed class LastLayerTests : LibraryTest
     public async Task Without_a_fit_a_slow_holder_gets_whole_tasks_once_the_loss_stops_falling(
         bool consents, double least, double most)
     {
-        // The holder's 100 rows take this long at a hundredth of the usual speed.
-        const double TaskSeconds = 10;
         Site Prepare(Site site, int number) => number switch
         {
             0 => site.SlowerBy(100),
@@ -65,9 +63,12 @@ public sealed class LastLayerTests : LibraryTest
         };
 
         // At this rate, the loss soon stops falling noticeably.
-        RunResult result = await SimulateAsync(Train with { Rounds = 40, LearningRate = 1e-7 }, Draw(Prepare));
+        Job job = Train with { Rounds = 40, LearningRate = 1e-7 };
 
-        Assert.InRange(result.Rounds[^1].Duration.TotalSeconds / TaskSeconds, least, most);
+        RunResult paced = await SimulateAsync(job, Draw(Prepare));
+        RunResult waiting = await SimulateAsync(job.With("run.deadline", "1h"), Draw(Prepare));
+
+        Assert.InRange(paced.Rounds[^1].Duration / waiting.Rounds[^1].Duration, least, most);
     }
 
     [Fact]
