@@ -34,7 +34,8 @@ public sealed class OwnTaskTests : LibraryTest
         Assert.Equal(10, heldOut.Length);
         Assert.All(loops[true], rows => Assert.Equal(Enumerable.Sequence(0L, 69, 1), rows.Distinct().Concat(heldOut).Order()));
 
-        // From round 2, two alike sites train two epochs.
+        // From round 2, two alike sites train two epochs, each of which has every row once.
+        Assert.All(loops[true].SelectMany(rows => rows.Chunk(60)), epoch => Assert.Distinct(epoch));
         Assert.Equal([60, 60, 60, 120, 120, 120], loops[true].Select(rows => rows.Length));
         Assert.Equal(6, loops[true].DistinctBy(rows => string.Join(' ', rows)).Count());
         Assert.All(result.Rounds, round => Assert.NotNull(round.ValidationLoss));

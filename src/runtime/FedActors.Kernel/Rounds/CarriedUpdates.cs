@@ -127,10 +127,15 @@ internal sealed class CarriedUpdates
         }
     }
 
-    private void Report(TaskKey key, ClientId client, bool isCounted, string? detail, bool isVersion) => _round.Report(isVersion
-        ? new RunEvent.SlotEnded(key, client, isCounted ? SlotOutcome.Counted : SlotOutcome.Refused, detail)
-        : new RunEvent.UpdateLate(key, client, isCounted)
+    private void Report(TaskKey key, ClientId client, bool isCounted, string? detail, bool isVersion)
+    {
+        if (isVersion)
         {
-            Steps = isCounted ? NoteOf(key).Steps : 0, Limit = isCounted ? NoteOf(key).Limit : null,
-        });
+            _round.Report(new RunEvent.SlotEnded(key, client, isCounted ? SlotOutcome.Counted : SlotOutcome.Refused, detail));
+            return;
+        }
+
+        UpdateNote? counted = isCounted ? NoteOf(key) : null;
+        _round.Report(new RunEvent.UpdateLate(key, client, isCounted) { Steps = counted?.Steps ?? 0, Limit = counted?.Limit });
+    }
 }
