@@ -9,7 +9,7 @@ from typing import Any
 
 from ._safetensors import TensorFile, digest
 from .models import TorchModel
-from .models.roles import KEPT, Entry
+from .models.roles import BUFFER, KEPT, Entry
 
 _ROLES_NOTE = "fedactors.tensors"
 _NAMES_IN_FOLDER = ["model.safetensors", "adapter_model.safetensors", "model.safetensors.index.json"]
@@ -35,7 +35,7 @@ def load(model: Any, path: Any) -> Any:
     is_adapter = bool(found) and all(name == entry.adapter_name for entry, name in found.items())
     if floats and roles.get("omits_base") and found:
         _require_base(floats + [entry for entry in found if entry.name in roles["frozen"]], roles, path)
-    elif lacking := [entry for entry in floats if entry.adapter_name or not is_adapter]:
+    elif lacking := [entry for entry in floats if not is_adapter or (entry.adapter_name and entry.role != BUFFER)]:
         names = ", ".join(sorted(places)[:12]) + (f" and {len(places) - 12} more" if len(places) > 12 else "")
         raise ValueError(f"the model has {lacking[0].name}{lacking[0].shape}; {path} has no such tensor. It has {names}")
     elif missing and not is_adapter and not roles.get("omits_base"):

@@ -11,7 +11,7 @@ from typing import Any, Callable, Mapping
 from . import _values
 
 # The order in which the reference implementation writes dtypes. Digests depend on it.
-_ORDER = ["U64", "I64", "F64", "C64", "F32", "U32", "I32"]
+_ORDER = ["U64", "I64", "F64", "C64", "F32", "U32", "I32", "U16", "I16", "I8", "U8", "BOOL"]
 
 
 class TensorFile:
@@ -40,9 +40,11 @@ class TensorFile:
             _values.fill(value, file, entry["dtype"])
 
 
-def write(tensors: Mapping[str, Any], sink: Callable[[Any], Any]) -> None:
+def write(tensors: Mapping[str, Any], sink: Callable[[Any], Any], keeps_integers: bool = False) -> None:
     """Streams a safetensors file without metadata to `sink`, byte for byte as FedActors writes it."""
     types = {name: _values.file_type(value) for name, value in tensors.items()}
+    if keeps_integers:
+        types.update({name: _values.type_of(value) for name, value in tensors.items() if _values.is_small_integer(value)})
     names = sorted(tensors, key=lambda name: (_ORDER.index(types[name]), name))
     header, end = {}, 0
     for name in names:

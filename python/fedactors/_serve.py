@@ -55,6 +55,7 @@ def tasks(
     if session.ranks is not None:
         model = session.ranks.adopt(model)
     trained = _wrap(model, data, labels, predict)
+    model = trained.model
     evaluator = Evaluator(trained, evaluate, outputs)
     if session.pipe is None:
         task = Task(trained, dict(TRIAL_TASK), SiteData(data, 0), {}, None)
@@ -160,7 +161,9 @@ def tasks(
 def _wrap(model: Any, data: Any, labels: Any, predict: Any) -> Any:
     trained: Any
     torch = sys.modules.get("torch")
-    if torch is not None and isinstance(model, torch.nn.Module):
+    if isinstance(model, ArrayModel):
+        trained = model
+    elif torch is not None and isinstance(model, torch.nn.Module):
         trained = TorchModel(model)
     elif isinstance(model, dict):
         trained = ArrayModel(model, predict)

@@ -67,8 +67,13 @@ def has_infinity(value: Any) -> bool:
     return bool(sys.modules["numpy"].isinf(value).any()) if hasattr(value, "dtype") else any(map(math.isinf, value))
 
 
+def is_small_integer(value: Any) -> bool:
+    """Whether the tensor has integers or booleans, all of which float32 holds exactly."""
+    return type_of(value) in TYPES and not is_float(value) and file_type(value) == "F32"
+
+
 def file_type(value: Any) -> str:
-    """Returns the dtype used in files: float32, unless that would change an integer or lose an imaginary part."""
+    """Returns the dtype used in digests: float32, unless that would change an integer or lose an imaginary part."""
     dtype = type_of(value)
     if is_float(value) or size_of(dtype) < 4:
         return "F32"

@@ -10,8 +10,9 @@ from .._errors import ShareableError, warn_once
 from .._evaluation import AssumedCount
 from .._serve import tasks
 from ._errors import AdapterError, missing_module
+from ._layouts import watching_modules
 from ._results import Result, whole_weight
-from ._tensors import Tensors
+from ._tensors import ClientModel, Tensors
 
 
 @dataclass
@@ -23,16 +24,10 @@ class Turn:
     seed: int = 0
 
 
-class _Model(dict):  # type: ignore[type-arg]
-    buffers: set[str]
-    software: str
-
-
 def serve_client(
     tensors: Tensors, software: str, train: Callable[[Turn], Result], test: Callable[[Turn], Result] | None, weight_scale: int
 ) -> None:
-    model = _Model(tensors.shared)
-    model.buffers, model.software = tensors.buffers, software
+    model = ClientModel(tensors, software)
     turn = Turn(seed=session.start["seed"])
 
     def evaluate(batches: Any) -> dict[str, Any]:
@@ -50,7 +45,8 @@ def serve_client(
     for task in tasks(model, evaluate=None if test is None else evaluate):
         turn = Turn(task.round, task.rounds, task.seed)
         try:
-            result = train(turn)
+            with watching_modules(tensors.layouts):
+                result = train(turn)
             # A client always runs to its end. If its optimizer's steps counted, a late task with fewer of them than an earlier
             # one would pass for a shortened task, whose update is scaled up.
             task.count(whole_weight(result.weight, weight_scale), steps=1)

@@ -7,7 +7,7 @@ import json
 import sys
 from typing import Any
 
-from .roles import Entry, identity
+from .roles import BUFFER, Entry, identity
 
 _PREFIX = "base_model.model."
 
@@ -28,6 +28,12 @@ def describe_adapter(model: Any, entries: list[Entry]) -> str | None:
     # Prompt tuning and pruned adapters save tensors that peft computes; only peft can write those files.
     if not all(identity(value) in by_identity for value in saved.values()):
         return None
+    # peft omits the base's buffers, although training changes some. It loads them if an adapter has them under their own names.
+    named = {identity(value) for value in saved.values()}
+    for name, value in owner.state_dict().items():
+        entry = by_identity.get(identity(value))
+        if entry is not None and identity(value) not in named and (entry.role == BUFFER or entry.integer_type):
+            saved[name] = value
     for name, value in saved.items():
         by_identity[identity(value)].adapter_name = name if isinstance(owner, peft.PeftModel) else _PREFIX + name
     settings = {**config.to_dict(), "inference_mode": True}

@@ -33,6 +33,7 @@ class TorchModel(TensorSet):
         self._unfreezes = 0 < frozen <= _UNFROZEN_VALUES_MAX and unfreezes_in_loop()
         if self._unfreezes:
             warn_once("the loop over tasks sets requires_grad, so the parameters that are frozen now are sent too")
+        self._buffer_ids = {id(buffer) for buffer in model.buffers()}
         super().__init__()
         self.adapter = describe_adapter(model, self.entries)
         self._samples: dict[Entry, Any] = {}
@@ -75,9 +76,9 @@ class TorchModel(TensorSet):
         last = next(reversed(dict(self.model.named_parameters())), None)
         return {**super().describe(), "adapter": self.adapter, "last_parameter": last}
 
-    def may_change(self, entry: Entry) -> bool:
-        # Quantised weights are integer parameters.
-        return super().may_change(entry) and not isinstance(entry.value, self.torch.nn.Parameter)
+    def is_buffer(self, entry: Entry) -> bool:
+        # Quantised weights are integer parameters, and some layers compute further entries of their state dict.
+        return super().is_buffer(entry) and id(entry.value) in self._buffer_ids
 
     def restrict(self, trains: bool) -> None:
         weights = [entry for entry in self.rest if entry.role in (PARAMETER, FROZEN)]

@@ -10,7 +10,8 @@ from .. import _safetensors, _values
 from .._errors import ShareableError, warn_once
 from .._pipe import Incoming, Outgoing
 
-#: Parameters are updated by the strategy, and buffers are averaged. Frozen and kept (site-local) tensors are not sent.
+#: Parameters are updated by the strategy, and buffers are averaged. Frozen and kept (site-local) tensors are not sent, except
+#: that the run selects kept tensors with an integer type, so that the values on which the sites agree reach the model.
 PARAMETER, BUFFER, FROZEN, KEPT = "parameter", "buffer", "frozen", "kept"
 
 # A KEPT tensor with more values than this is assumed to be constant, so its initial values are not copied.
@@ -26,6 +27,10 @@ class Entry:
     role: str
     #: The tensor's name in a peft adapter file.
     adapter_name: str | None = None
+    #: The dtype of an integer or boolean buffer that can be sent, because float32 holds its values exactly.
+    integer_type: str | None = None
+    #: Whether every site continues from the mean of these integers, even if the sites' values differ.
+    is_averaged: bool = False
     #: The tensor that each name referred to at the last lookup.
     values: list[Any] = field(default_factory=list)
 
@@ -53,6 +58,7 @@ class Entry:
 
     def describe(self) -> dict[str, Any]:
         optional = {"role": self.role != PARAMETER and self.role, "aliases": self.names[1:], "adapter_name": self.adapter_name}
+        optional.update(integer_type=self.integer_type, is_averaged=self.is_averaged)
         return {"name": self.name, "shape": self.shape, **{key: value for key, value in optional.items() if value}}
 
 
@@ -68,13 +74,19 @@ class TensorSet:
 
     def __init__(self) -> None:
         tied: dict[Any, Entry] = {}
+        self._empty: list[dict[str, Any]] = []
         for name, value in sorted(self.named().items()):
             shape = _values.shape_of(value)
-            if math.prod(shape):
-                entry = tied.setdefault(identity(value), Entry([], shape, self.role_of(name, value)))
-                entry.names.append(name)
-                entry.values.append(value)
+            if not math.prod(shape):
+                self._empty.append({"name": name, "shape": shape})
+                continue
+            entry = tied.setdefault(identity(value), Entry([], shape, self.role_of(name, value)))
+            entry.names.append(name)
+            entry.values.append(value)
         self.entries = list(tied.values())
+        for entry in self.entries:
+            if entry.role == KEPT and self.is_buffer(entry) and _values.is_small_integer(entry.value):
+                entry.integer_type = _values.type_of(entry.value)
         #: The tensors that are sent, in vector order.
         self.vector = [entry for entry in self.entries if entry.role in (PARAMETER, BUFFER)]
         self._first: dict[Entry, Any] = {}
@@ -87,6 +99,10 @@ class TensorSet:
 
     def role_of(self, name: str, value: Any) -> str:
         raise NotImplementedError
+
+    def is_buffer(self, entry: Entry) -> bool:
+        """Whether training can change a kept tensor in a way that matters to the model."""
+        return not entry.is_counter
 
     def restrict(self, trains: bool) -> None:
         """Called once the run has selected the tensors to send. If `trains` is true, exactly those parameters are trained."""
@@ -101,7 +117,8 @@ class TensorSet:
 
     def describe(self) -> dict[str, Any]:
         """Returns the model's fields of the `ready` frame."""
-        return {"parameters": [entry.describe() for entry in self.vector], "others": [entry.describe() for entry in self.rest]}
+        sent, others = ([entry.describe() for entry in entries] for entries in (self.vector, self.rest))
+        return {"parameters": sent, "others": others, "empty": self._empty}
 
     def refresh(self) -> dict[str, Any]:
         """Picks up tensors that the script has replaced, and returns the model's current tensors."""
@@ -118,18 +135,15 @@ class TensorSet:
         if request.get("save_to"):
             self._use_first_values()
             with open(request["save_to"], "wb") as file:
-                _safetensors.write({name: by_name[name].value for name in request["trained"]}, file.write)
+                _safetensors.write({name: by_name[name].value for name in request["trained"]}, file.write, keeps_integers=True)
             return {"set": 0}, Outgoing(0, [])
         self.vector = [by_name[name] for name in request["trained"]]
         if request.get("file"):
             self._load_rest(_safetensors.TensorFile(request["file"]))
         self.restrict(bool(request.get("unfreezes")))
-        kept = [entry for entry in self.rest if entry.role == KEPT]
-        self._first = {entry: _values.clone(entry.value) for entry in kept if self.may_change(entry)}
+        kept = [entry for entry in self.rest if entry.role == KEPT and self.is_buffer(entry)]
+        self._first = {entry: _values.clone(entry.value) for entry in kept if math.prod(entry.shape) <= _COPIED_VALUES_MAX}
         return {"set": 0, **self.digests()}, self.save()
-
-    def may_change(self, entry: Entry) -> bool:
-        return not entry.is_counter and math.prod(entry.shape) <= _COPIED_VALUES_MAX
 
     def digests(self) -> dict[str, str | None]:
         rest = [entry for entry in self.rest if not entry.is_counter]
@@ -173,7 +187,7 @@ class TensorSet:
     def save(self, of: Callable[[Any], Any] = lambda value: value) -> Outgoing:
         """Returns the vector as a payload. `of` maps each tensor that is not a buffer, for example to its gradient."""
         self.refresh()
-        values = (entry.value if entry.role == BUFFER else of(entry.value) for entry in self.vector)
+        values = (entry.value if entry.role in (BUFFER, KEPT) else of(entry.value) for entry in self.vector)
         size = 4 * sum(math.prod(entry.shape) for entry in self.vector)
         return Outgoing(size, (piece for value in values for piece in _values.buffers(value)))
 
@@ -187,7 +201,7 @@ class TensorSet:
                     )
 
     def _load_rest(self, file: _safetensors.TensorFile) -> None:
-        for entry in self.rest:
+        for entry in [*self.rest, *(entry for entry in self.vector if entry.role == KEPT)]:
             if name := next((name for name in entry.all_names if name in file.entries), None):
                 for value in entry.distinct:
                     file.fill(name, value)
@@ -197,8 +211,8 @@ class TensorSet:
         for entry, first in self._first.items():
             if _values.shape_of(entry.value) == entry.shape and not _values.equal(entry.value, first):
                 warn_once(
-                    f"{entry.name} changes in training and cannot be averaged, because it holds integers or infinite values. "
-                    "Each site trains with its own values; evaluation and model files use the initial values"
+                    f"{entry.name} changes in training and is not sent, because it is too large or float32 cannot hold it. "
+                    "Each site trains with its own values; evaluation and model files are incomplete without them"
                 )
                 self._own.setdefault(entry, _values.clone(entry.value))
                 _values.assign(entry.value, first)

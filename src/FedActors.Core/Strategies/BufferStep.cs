@@ -17,7 +17,7 @@ internal static class BufferStep
             int from = Math.Max(0, buffer.Offset - offset), to = Math.Min(next.Length, buffer.Offset + buffer.Length - offset);
             for (int i = from; i < to; i++)
             {
-                next[i] = (float)(current[i] + (scale * aggregate[i]));
+                next[i] = buffer.IsFixed ? current[i] : (float)(current[i] + (scale * aggregate[i]));
             }
 
             if (from < to)

@@ -19,7 +19,7 @@ internal static class SharedLayout
             .. model.Tensors.Select(tensor => (tensor.Name, tensor.Dimensions.ToArray())),
             .. vectors.SelectMany(vector => model.Tensors.Select(tensor => ($"{Prefix}{vector}.{tensor.Name}", tensor.Dimensions.ToArray()))),
             .. numbers.Select(number => ($"{Prefix}{number}", new[] { 1 })),
-        ]).WithBuffers(model.Buffers.Select(buffer => buffer.Name).ToHashSet().Contains);
+        ]).WithFlagsOf(model.Tensors);
 
     /// <summary>
     /// Returns an error message (without a final full stop) if the strategy's vectors do not fit into one array; otherwise

@@ -23,6 +23,15 @@ internal static class TensorStorage
 
     public static bool CanStore(Tensor tensor) => Types.ContainsKey(tensor.dtype) && !tensor.is_sparse && tensor.numel() > 0;
 
+    /// <inheritdoc cref="TrainerMessage.Tensor.IntegerType"/>
+    public static string? FindIntegerType(Tensor tensor)
+    {
+        using DisposeScope scope = NewDisposeScope();
+        string type = Types[tensor.dtype].Text();
+        bool isExact = IntegerTensor.IsInteger(type) && tensor.cpu().to(float64).abs().max().ToDouble() <= IntegerTensor.ExactMax;
+        return isExact ? type : null;
+    }
+
     public static StoredTensor Describe(string name, Tensor tensor)
     {
         var form = new SafetensorsTensor(

@@ -39,17 +39,29 @@ internal sealed class ModuleState
         void Add(string name, Tensor value, string? role)
         {
             bool isKept = !NetworkTensors.CanBeAveraged(value, isBuffer: role == Entry.Buffer);
+            int[] shape = [.. value.shape.Select(size => (int)size)];
+            if (value.numel() == 0)
+            {
+                Empty.Add(new Entry(name, shape));
+                return;
+            }
+
             if (isKept && !TensorStorage.CanStore(value))
             {
                 return;
             }
 
-            var entry = new Entry(name, [.. value.shape.Select(size => (int)size)])
+            var entry = new Entry(name, shape)
             {
                 Role = isKept ? Entry.Kept : role,
                 Aliases = aliases.Contains(value.Handle) ? [.. aliases[value.Handle]] : null,
                 IsOfFrozenLayer = !isKept && !sendsFrozen && ModelShape.IsRunningStatistic(name) && IsFrozen(name, parameters),
             };
+            if (role == Entry.Buffer && !entry.IsCounter)
+            {
+                entry = entry with { IntegerType = TensorStorage.FindIntegerType(value) };
+            }
+
             all.Add(entry);
             foreach (string each in entry.Names)
             {
@@ -60,6 +72,9 @@ internal sealed class ModuleState
 
     /// <summary>The tensors, sorted by name.</summary>
     public IReadOnlyList<Entry> All { get; }
+
+    /// <inheritdoc cref="TrainerMessage.Ready.Empty"/>
+    public List<Entry> Empty { get; } = [];
 
     /// <summary>The tensors of the vector, until the run selects others.</summary>
     public IReadOnlyList<Entry> Sent => [.. All.Where(entry => entry.Role is null or Entry.Buffer)];

@@ -5,7 +5,7 @@ using static TorchSharp.torch;
 namespace FedActors.Torch.Networks;
 
 /// <summary>
-/// A module's float32 tensors as one vector. Buffers, such as the running means of batch normalisation, and
+/// A module's tensors as one float32 vector. Buffers, such as the running means of batch normalisation or integer flags, and
 /// frozen parameters can be included but are not trained. A tied tensor appears under each name that the module lists.
 /// </summary>
 internal sealed class NetworkTensors
@@ -83,7 +83,8 @@ internal sealed class NetworkTensors
         }),
     ];
 
-    public IEnumerable<Tensor> Buffers => _all.Where(place => place.IsBuffer).Select(place => place.Tensor);
+    public IEnumerable<Tensor> Buffers =>
+        _all.Where(place => place.IsBuffer && place.Tensor.is_floating_point()).Select(place => place.Tensor);
 
     /// <summary>Returns a parameter's offset in the vector, or null if it is not trained.</summary>
     public int? StartOf(Tensor? parameter) => parameter is null ? null : Trained
@@ -139,7 +140,8 @@ internal sealed class NetworkTensors
         foreach (Place place in _all)
         {
             using DisposeScope scope = NewDisposeScope();
-            place.Tensor.copy_(HostMemory.TensorOf(model.Slice(place.Start, (int)place.Tensor.numel()), place.Tensor.shape));
+            Tensor values = HostMemory.TensorOf(model.Slice(place.Start, (int)place.Tensor.numel()), place.Tensor.shape);
+            place.Tensor.copy_(place.Tensor.is_floating_point() ? values : values.round_());
         }
     }
 

@@ -23,7 +23,7 @@ internal sealed partial class NetworkTrainer : IHoldsTensors
         Entry[] sent = [.. part.Trained.Select(state.Find)], rest = [.. state.All.Except(sent)];
         if (part.File is { } given)
         {
-            state.Load(new WeightsFile(given), rest);
+            state.Load(new WeightsFile(given), rest.Union(sent.Where(entry => entry.Role == Entry.Kept)));
         }
 
         Tensors = new NetworkTensors(Network.Module, [.. sent.Select(entry => entry.Name)]);
@@ -60,6 +60,7 @@ internal sealed partial class NetworkTrainer : IHoldsTensors
     {
         Parameters = _state.Sent,
         Others = [.. _state.All.Except(_state.Sent)],
+        Empty = _state.Empty is [] ? null : _state.Empty,
         LastParameter = _state.LastParameter,
     };
 }

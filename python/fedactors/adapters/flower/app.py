@@ -15,10 +15,11 @@ from ..._generators import seed_secretly
 from .. import _record
 from .._errors import AdapterError, not_carried_over
 from .._first_round import RoundWatch, as_first, begin_again
+from .._layouts import watching_modules
 from .._loop import Turn, for_site, serve_client
 from .._protections import Protections
 from .._results import Result, numbers_of, weight_of
-from .._tensors import Tensors, watching_state_dicts
+from .._tensors import Tensors
 from .client import evaluates, load_client
 from .messages import Messages, arrays_of, content_of
 from .project import Project, flattened
@@ -57,7 +58,7 @@ class App:
             self._write_record(options["record_to"])
 
     def _run_server(self, project: Project) -> None:
-        with watching_state_dicts() as layouts:
+        with watching_modules([]) as layouts:
             self._plan = self._plan_of(project.load("serverapp"))
             self._messages = Messages(self._plan)
             first = self._messages.first_arrays()

@@ -16,6 +16,7 @@ from typing import Any, TextIO
 import numpy
 
 from ..._safetensors import TensorFile
+from ..._values import TYPES
 from .._errors import AdapterError
 from .._results import numbers_of
 from .messages import Messages, record_of
@@ -105,12 +106,14 @@ class ServerSide:
 
 
 def _read(path: str, first: dict[str, Any] | None) -> dict[str, Any]:
-    """Returns a model in the order and dtypes of the app's initial arrays, which also supply what is not averaged."""
+    """Returns all arrays of a model, in the order and floating-point types of the app's initial arrays."""
     file = TensorFile(path)
+    stored = {name: numpy.zeros(entry["shape"], TYPES[entry["dtype"]]) for name, entry in file.entries.items()}
+    for name, array in stored.items():
+        file.fill(name, array)
     if first is None:
         # The strategy would have asked a client, whose arrays are numbered.
-        first = {name: numpy.zeros(file.entries[name]["shape"], "float32") for name in sorted(file.entries, key=int)}
-    arrays = {name: numpy.array(value) for name, value in first.items()}
-    for name in arrays.keys() & file.entries.keys():
-        file.fill(name, arrays[name])
-    return arrays
+        return {name: stored[name] for name in sorted(stored, key=int)}
+    # The model of a run that began under release 0.9.0 has only the averaged arrays.
+    arrays = {name: stored.get(name, value) for name, value in first.items()}
+    return {name: array.astype(first[name].dtype) if first[name].dtype.kind == "f" else array for name, array in arrays.items()}

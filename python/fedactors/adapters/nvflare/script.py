@@ -15,10 +15,11 @@ from ..._generators import seed_set_up, seed_task
 from .. import _record
 from .._errors import AdapterError, missing_module, not_carried_over
 from .._first_round import RoundWatch, as_first, begin_again
+from .._layouts import watching_modules
 from .._loop import Turn, for_site, serve_client, site_name
 from .._protections import Protections
 from .._results import Result, numbers_of, weight_of
-from .._tensors import Tensors, watching_state_dicts
+from .._tensors import Tensors
 from . import api, modules
 from .exchange import Exchange, Request
 from .first_model import first_model
@@ -83,7 +84,7 @@ class Script:
                 error.name = f"nvflare, for {error.name}"
                 raise AdapterError(missing_module(error)) from None
             raise
-        with watching_state_dicts() as layouts:
+        with watching_modules([]) as layouts:
             first = first_model(options["class"], options["checkpoint"])
         self._lengths = {name: len(value) if _is_layer(value) else None for name, value in first.items()}
         self._tensors = Tensors(_flat(first), layouts)

@@ -41,12 +41,13 @@ internal sealed record ProcessModel(ModelVector First, ModelPart? Part, ModelRes
         WeightsFile? file = model.From is { } from
             && (isStart || model.Trained.Count > 0 || (tensors.Rest.Any() && File.Exists(from.Path)))
             ? from.OpenUnchanged() : null;
+        tensors.Patterns = model.Trained;
         HashSet<Tensor> settled = FindSettledStatistics(tensors, own, file);
         ModelShape shape = VectorOf(tensors, model.Trained, settled);
         shape = model.Layout is { } layout && CanFollow(tensors, layout, model.Trained)
             ? ShapeOf(tensors, layout.Tensors.Select(tensor => tensor.Name)) : shape;
         Tensor[] rest = [.. tensors.All.Except(shape.Tensors.Select(tensor => tensors.Find(tensor.Name)!))];
-        Dictionary<Tensor, StoredTensor> given = file is null ? [] : Given(file, rest);
+        Dictionary<Tensor, StoredTensor> given = file is null ? [] : Given(file, [.. rest.Union(tensors.Agreed)]);
         if (rest.Length > 0 || !shape.Equals(tensors.Shape) || model.Trained.Count > 0)
         {
             var part = new Part(
@@ -69,15 +70,22 @@ internal sealed record ProcessModel(ModelVector First, ModelPart? Part, ModelRes
             others?.Fetch();
         }
 
-        if (!isStart || !trains)
+        if (!isStart)
         {
-            ModelVector exact = isStart ? file!.Read(shape, name => tensors.Find(name)!.Names) : own;
-            return new ProcessModel(exact, null, others);
+            return new ProcessModel(own, null, others);
+        }
+
+        TensorShape[] floats = [.. shape.Tensors.Except(tensors.Integers)];
+        if (!trains)
+        {
+            file!.Overwrite(own, floats, name => tensors.Find(name)!.Names);
+            return new ProcessModel(own, null, others);
         }
 
         (ModelVector first, string[] omissions) = new PretrainedBase(file!, own)
         {
             NamesOf = name => tensors.Find(name)!.Names,
+            Wanted = floats,
             OtherNames = rest.SelectMany(tensor => tensor.Names),
             HasFrozenBase = given.Count > 0,
             LastParameter = processes.Ready.LastParameter,
@@ -96,14 +104,15 @@ internal sealed record ProcessModel(ModelVector First, ModelPart? Part, ModelRes
     /// <summary>
     /// Whether a trainer can take part in a run whose exchanged tensors differ from those that the trainer would select. The
     /// two sets differ if the initial model records no tensor roles: the seed node then also sends frozen tensors, and may
-    /// refer to a tensor by an alias.
+    /// refer to a tensor by an alias. It also sends no integers unless that model lists them.
     /// </summary>
     public static bool CanFollow(TrainerTensors tensors, ModelShape run, IReadOnlyList<string> patterns)
     {
         HashSet<Tensor?> sent = [.. run.Tensors.Select(tensor =>
             tensors.Find(tensor.Name) is { } found && found.Shape.SequenceEqual(tensor.Dimensions) ? found : null)];
         IEnumerable<Tensor?> trained = VectorOf(tensors, patterns, [.. tensors.All.Where(tensor => tensor.IsOfFrozenLayer)])
-            .Tensors.Select(tensor => tensors.Find(tensor.Name));
+            .Tensors.Select(tensor => tensors.Find(tensor.Name)).Except(tensors.Agreed);
+        sent.ExceptWith(tensors.Agreed);
         return !sent.Contains(null) && (patterns.Count > 0 ? sent.SetEquals(trained) : sent.IsSupersetOf(trained));
     }
 
@@ -151,19 +160,19 @@ internal sealed record ProcessModel(ModelVector First, ModelPart? Part, ModelRes
             [.. tensors.All.Where(tensor => tensor.Role != Tensor.Kept).OrderBy(tensor => tensor.Name, StringComparer.Ordinal)];
         Tensor[] chosen = [.. floats.Where(tensor => patterns.Count == 0
             ? tensor.Role != Tensor.Frozen && !settled.Contains(tensor) : TensorPatterns.FitAny(patterns, tensor.Names))];
-        string? flaw = TensorPatterns.FlawOf(patterns, [.. floats.SelectMany(tensor => tensor.Names)])
+        string? flaw = TensorPatterns.FlawOf(patterns, [.. floats.Concat(tensors.Agreed).SelectMany(tensor => tensor.Names)])
             ?? (chosen.Any(tensor => tensor.Role != Tensor.Buffer) ? null
                 : patterns.Count == 0 ? "the model has no parameters to train. Set requires_grad on some parameters, or list "
                     + "them in this setting"
                 : "training.parameters selects only tensors that cannot be trained: "
                     + string.Join(", ", chosen.Select(tensor => tensor.Name)));
-        return flaw is null ? ShapeOf(tensors, chosen.Select(tensor => tensor.Name))
-            : throw new MalformedInputException("training.parameters", $"{flaw}.");
+        IEnumerable<string> names = chosen.Concat(tensors.Agreed).Select(tensor => tensor.Name).Order(StringComparer.Ordinal);
+        return flaw is null ? ShapeOf(tensors, names) : throw new MalformedInputException("training.parameters", $"{flaw}.");
     }
 
     private static ModelShape ShapeOf(TrainerTensors tensors, IEnumerable<string> names) =>
         ModelShape.Of([.. names.Select(name => (name, tensors.Find(name)!.Shape.ToArray()))]).WithBuffers(name =>
-            tensors.Find(name)!.Role == Tensor.Buffer);
+            tensors.Find(name)!.Role == Tensor.Buffer || tensors.Agreed.Contains(tensors.Find(name)!));
 
     /// <summary>
     /// Reads the frozen tensors from a weights file. The file must contain all frozen tensors, unless it holds only an adapter
@@ -198,6 +207,10 @@ internal sealed record ProcessModel(ModelVector First, ModelPart? Part, ModelRes
                 ? [.. saved.Except(Named(Tensor.Kept)), .. given.Keys.Select(tensor => tensor.Name)]
                 : [.. Named(Tensor.Frozen), .. tensors.All.Where(settled.Contains).Select(tensor => tensor.Name)],
             Kept = Named(Tensor.Kept),
+            Agreed = tensors.Integers is [] ? null : tensors.Integers.Select(place => tensors.Find(place.Name)!)
+                .ToDictionary(tensor => tensor.Name, tensor => new IntegerTensor(tensor.IntegerType!, tensor.IsAveraged)),
+            Empty = tensors.Empty is [] ? null
+                : tensors.Empty.ToDictionary(tensor => tensor.Name, tensor => tensor.Shape.ToArray()),
             Tied = [.. tensors.All.Where(tensor => tensor.Aliases is [_, ..]).Select(tensor =>
                 (string[])[tensor.Name, .. tensor.Aliases!])],
             OmitsBase = omitsBase,

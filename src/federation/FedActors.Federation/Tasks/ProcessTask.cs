@@ -80,6 +80,11 @@ internal static class ProcessTask
         {
             var model = ProcessModel.Of(processes, WithBase(options, processes), trains: options.Run.RoundsMax > 0);
             (ModelVector first, ModelPart? part, ModelRest? rest) = model;
+            if (options.Run.Privacy is not null && processes.Tensors.Integers is [_, ..] integers)
+            {
+                first = new ModelVector(first.Shape.WithFixed(integers.Select(tensor => tensor.Name)), first.Values.ToArray());
+            }
+
             if (options.Run.Local.ExamplePrivacy is not null && processes.Ready.ExamplePrivacyFlaw is { } flaw)
             {
                 throw new MalformedInputException("training.example-privacy", "per-example gradients are not available for "

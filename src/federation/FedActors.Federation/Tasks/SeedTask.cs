@@ -58,6 +58,7 @@ internal sealed record SeedTask(ModelShape Shape, Func<ModelVector> InitialModel
     internal static SeedTask Of(FederationOptions options, WeightsFile first)
     {
         ModelShape shape = first.Travelling(options.Model.Trained);
+        shape = options.Run.Privacy is null ? shape : shape.WithFixed(first.Roles?.Agreed?.Keys ?? []);
         Strategy strategy = RunStrategy.Create(options, shape);
         return new SeedTask(SharedLayout.Of(shape, strategy), () => SharedLayout.Extended(first.Read(shape), strategy), strategy, null)
         {

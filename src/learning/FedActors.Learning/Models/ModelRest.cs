@@ -34,7 +34,8 @@ internal sealed class ModelRest(Func<IReadOnlyList<StoredTensor>> tensors, Tenso
     public TensorFile Join(TensorFile trained, IReadOnlyDictionary<string, string> notes, bool everyName = true)
     {
         var whole = new Dictionary<string, StoredTensor>(StringComparer.Ordinal);
-        foreach (StoredTensor tensor in trained.Tensors.Concat(_tensors.Value))
+        IEnumerable<StoredTensor> empty = roles?.ListEmpty() ?? [];
+        foreach (StoredTensor tensor in trained.Tensors.Select(RestoreType).Concat(_tensors.Value).Concat(empty))
         {
             IReadOnlyList<string> names = roles?.NamesOf(tensor.Name) ?? [tensor.Name];
             if (!tensor.Name.StartsWith(SharedLayout.Prefix, StringComparison.Ordinal))
@@ -48,4 +49,7 @@ internal sealed class ModelRest(Func<IReadOnlyList<StoredTensor>> tensors, Tenso
 
         return new TensorFile([.. whole.Values], roles?.AddTo(notes) ?? notes);
     }
+
+    private StoredTensor RestoreType(StoredTensor exchanged) =>
+        roles?.Agreed?.GetValueOrDefault(exchanged.Name)?.Convert(exchanged) ?? exchanged;
 }

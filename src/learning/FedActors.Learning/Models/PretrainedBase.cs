@@ -15,6 +15,9 @@ internal sealed class PretrainedBase(WeightsFile file, ModelVector drawn)
     /// <summary>The names of the network's tensors that are not exchanged.</summary>
     public IEnumerable<string> OtherNames { get; init; } = [];
 
+    /// <summary>The exchanged tensors to take from the file. The trainer itself has loaded the others.</summary>
+    public IReadOnlyList<TensorShape> Wanted { get; init; } = drawn.Shape.Tensors;
+
     /// <summary>Whether the file has supplied the network's frozen tensors.</summary>
     public bool HasFrozenBase { get; init; }
 
@@ -25,10 +28,10 @@ internal sealed class PretrainedBase(WeightsFile file, ModelVector drawn)
     /// <exception cref="MalformedInputException">The file belongs to another network.</exception>
     public (ModelVector First, string[] Omissions) Load()
     {
-        TensorShape[] missing = [.. drawn.Shape.Tensors.Where(tensor => FindStored(tensor) is null)];
-        TensorShape[] resized = [.. drawn.Shape.Tensors.Except(missing).GroupBy(tensor => LayerOf(tensor.Name))
+        TensorShape[] missing = [.. Wanted.Where(tensor => FindStored(tensor) is null)];
+        TensorShape[] resized = [.. Wanted.Except(missing).GroupBy(tensor => LayerOf(tensor.Name))
             .Where(layer => IsResizedHead([.. layer], missing)).SelectMany(layer => layer)];
-        TensorShape[] loaded = [.. drawn.Shape.Tensors.Except(missing).Except(resized)];
+        TensorShape[] loaded = [.. Wanted.Except(missing).Except(resized)];
         string[] unused =
             file.ListOthers(drawn.Shape.Tensors.SelectMany(tensor => NamesOf(tensor.Name)).Concat(OtherNames));
         Array.ForEach(loaded, RequireShape);
@@ -37,7 +40,7 @@ internal sealed class PretrainedBase(WeightsFile file, ModelVector drawn)
             throw RefuseStranger(loaded.Length, missing.FirstOrDefault() ?? resized[0], unused);
         }
 
-        ModelVector first = missing is [] && resized is [] ? file.Read(drawn.Shape, NamesOf) : Complete(loaded);
+        ModelVector first = loaded.Length == drawn.Shape.Tensors.Count ? file.Read(drawn.Shape, NamesOf) : Complete(loaded);
         string[] omissions =
         [
             .. Describe("has no values for these tensors, which keep their initial ones", missing.Select(each => each.Name)),
@@ -110,7 +113,7 @@ internal sealed class PretrainedBase(WeightsFile file, ModelVector drawn)
     private MalformedInputException RefuseStranger(int loaded, TensorShape wanted, string[] unused)
     {
         string others = unused is [] ? "" : $", and the file has {TensorPatterns.Some(unused, 3)}";
-        return new(file.Path, $"only {loaded} of the {drawn.Shape.Tensors.Count} tensors that the run trains are in this file. "
+        return new(file.Path, $"only {loaded} of the {Wanted.Count} tensors that the run trains are in this file. "
             + $"The run's model has {wanted.Name}[{InvariantText.Join(", ", wanted.Dimensions)}]{others}. Use the weights of "
             + "this network, with the names that its state_dict gives them, including any prefix.");
     }
@@ -118,11 +121,7 @@ internal sealed class PretrainedBase(WeightsFile file, ModelVector drawn)
     private ModelVector Complete(TensorShape[] loaded)
     {
         ModelVector first = drawn.Copy();
-        foreach (TensorShape tensor in loaded)
-        {
-            file.Read(ModelShape.Pack([tensor]), NamesOf).Values.CopyTo(first[tensor]);
-        }
-
+        file.Overwrite(first, loaded, NamesOf);
         return first;
     }
 }

@@ -14,8 +14,14 @@ internal sealed record TensorRoles
     /// <summary>Tensors that are exchanged only if <c>training.parameters</c> names them.</summary>
     public IReadOnlyList<string> Frozen { get; set; } = [];
 
-    /// <summary>Integer tensors and constants with infinite values, which are never exchanged.</summary>
+    /// <summary>Integer tensors and constants with infinite values. Only those in <see cref="Agreed"/> are exchanged.</summary>
     public IReadOnlyList<string> Kept { get; set; } = [];
+
+    /// <summary>The integer and boolean tensors that are exchanged; null if there are none.</summary>
+    public IReadOnlyDictionary<string, IntegerTensor>? Agreed { get; set; }
+
+    /// <summary>The shapes of the tensors without values; null if there are none.</summary>
+    public IReadOnlyDictionary<string, int[]>? Empty { get; set; }
 
     /// <summary>For each tied tensor, the list of all its names.</summary>
     public IReadOnlyList<IReadOnlyList<string>> Tied { get; set; } = [];
@@ -38,7 +44,7 @@ internal sealed record TensorRoles
     /// </summary>
     [JsonIgnore]
     public bool IsPlain => this is { Frozen: [], Kept: [], Tied: [], OmitsBase: false, KeptDigest: null, Adapter: null }
-        && Buffers.All(ModelShape.IsRunningStatistic);
+        && Empty is null && Buffers.All(ModelShape.IsRunningStatistic);
 
     /// <returns>The tensor roles, or null if the file has no metadata entry for them.</returns>
     /// <exception cref="MalformedInputException">The metadata entry is damaged.</exception>
@@ -48,17 +54,14 @@ internal sealed record TensorRoles
         {
             TensorRoles? roles = notes?.GetValueOrDefault(Note) is { } json
                 ? JsonSerializer.Deserialize(json, RolesJson.Default.TensorRoles) : null;
-            return roles is null
-                || (new[] { roles.FrozenDigest, roles.KeptDigest }.All(IsDigest) && roles.Tied.All(names => names is [_, ..]))
-                ? roles : throw new JsonException("a digest or a list of names is malformed.");
+            return roles?.IsWellFormed() != false
+                ? roles : throw new JsonException("a digest, a type, a shape or a list of names is malformed.");
         }
         catch (JsonException error)
         {
             throw new MalformedInputException(source,
                 $"the metadata entry {Note} is damaged: {error.Message} Write the file again.");
         }
-
-        static bool IsDigest(string? text) => text is null || Sha256Digest.ReadName(text) is not null;
     }
 
     /// <summary>
@@ -74,6 +77,15 @@ internal sealed record TensorRoles
             : new Dictionary<string, string>(notes) { [Note] = JsonSerializer.Serialize(this, RolesJson.Default.TensorRoles) };
 
     public IReadOnlyList<string> NamesOf(string name) => Tied.FirstOrDefault(names => names.Contains(name)) ?? [name];
+
+    public IEnumerable<StoredTensor> ListEmpty() => Empty?.Select(pair => new StoredTensor(
+        new SafetensorsTensor(pair.Key, SafetensorsDtype.F32, [.. pair.Value.Select(size => (ulong)size)], 0), _ => { })) ?? [];
+
+    private bool IsWellFormed() =>
+        new[] { FrozenDigest, KeptDigest }.All(text => text is null || Sha256Digest.ReadName(text) is not null)
+        && Tied.All(names => names is [_, ..])
+        && Agreed?.Values.All(tensor => IntegerTensor.IsInteger(tensor?.Type)) != false
+        && Empty?.Values.All(shape => shape is [_, ..] && shape.Min() == 0) != false;
 }
 
 /// <summary>The information needed to export a model's tensors as a PEFT adapter.</summary>

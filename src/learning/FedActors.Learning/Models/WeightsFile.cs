@@ -21,9 +21,9 @@ internal sealed class WeightsFile
     {
         (Path, Notes, Roles) = (path, file.Notes!, TensorRoles.Read(file.Notes, path));
         HashSet<string> kept = [.. Roles?.Kept.SelectMany(NamesOf) ?? []];
+        IEnumerable<StoredTensor> filled = file.Tensors.Select(tensor => kept.Contains(tensor.Name) ? tensor.Exact : tensor);
         Stored = new TensorFile(
-            [.. file.Tensors.Select(tensor => kept.Contains(tensor.Name) ? tensor.Exact : tensor)],
-            TensorRoles.NoteOf(file.Notes));
+            [.. filled.UnionBy(Roles?.ListEmpty() ?? [], tensor => tensor.Name)], TensorRoles.NoteOf(file.Notes));
         _named = Stored.Tensors.ToDictionary(tensor => tensor.Name, StringComparer.Ordinal);
     }
 
@@ -41,9 +41,13 @@ internal sealed class WeightsFile
     public TensorFile Stored { get; }
 
     /// <summary>The tensors that can be exchanged, without duplicates of tied tensors.</summary>
-    private IReadOnlyList<StoredTensor> Floats => field ??= [.. Stored.Tensors.Where(tensor => tensor.IsFloat
+    private IReadOnlyList<StoredTensor> Floats => field ??= [.. Stored.Tensors.Where(
+        tensor => tensor is { IsFloat: true, Form.ByteLength: > 0 }
         && NamesOf(tensor.Name).First(_named.ContainsKey) == tensor.Name
         && !(Roles?.Kept.Contains(tensor.Name) ?? HasInfinity(tensor)))];
+
+    /// <summary>The integer and boolean tensors that are exchanged.</summary>
+    private IEnumerable<StoredTensor> Agreed => Stored.Tensors.Where(tensor => Roles?.Agreed?.ContainsKey(tensor.Name) == true);
 
     /// <summary>Returns the tensor with one of the given names, or null.</summary>
     /// <exception cref="MalformedInputException">The tensor in the file does not have the requested dimensions.</exception>
@@ -60,7 +64,8 @@ internal sealed class WeightsFile
 
     /// <summary>Returns the names of the floating-point tensors that have none of the given names.</summary>
     public string[] ListOthers(IEnumerable<string> names) =>
-        [.. Stored.Tensors.Where(tensor => tensor.IsFloat).Select(tensor => tensor.Name).Except(names.SelectMany(NamesOf))];
+        [.. Stored.Tensors.Where(tensor => tensor is { IsFloat: true, Form.ByteLength: > 0 }).Select(tensor => tensor.Name)
+            .Except(names.SelectMany(NamesOf))];
 
     /// <summary>Reads the tensors of a model, in the order that the model's shape defines.</summary>
     /// <param name="namesOf">Returns all names of a tensor; null if each tensor has only one.</param>
@@ -68,15 +73,27 @@ internal sealed class WeightsFile
     public ModelVector Read(ModelShape shape, Func<string, IEnumerable<string>>? namesOf = null)
     {
         var model = new ModelVector(shape, LargeVectors.AllocateUninitialized(shape.Dimension));
-        foreach (TensorShape wanted in shape.Tensors)
+        Overwrite(model, shape.Tensors, namesOf);
+        return model;
+    }
+
+    /// <summary>Reads some of a model's tensors, and leaves the others as they are.</summary>
+    /// <inheritdoc cref="Read"/>
+    public void Overwrite(ModelVector model, IEnumerable<TensorShape> tensors, Func<string, IEnumerable<string>>? namesOf)
+    {
+        foreach (TensorShape wanted in tensors)
         {
             StoredTensor found = Find(namesOf?.Invoke(wanted.Name) ?? [wanted.Name], wanted.Dimensions)
                 ?? throw Lacks(wanted.Name, wanted.Dimensions);
+            if (Roles?.Agreed?.ContainsKey(wanted.Name) == true && IntegerTensor.IsInteger(found.Form.Dtype.Text()))
+            {
+                IntegerTensor.Read(found).CopyTo(model[wanted]);
+                continue;
+            }
+
             (found.IsFloat ? found : throw Misfit(wanted.Name, wanted.Dimensions, $"it as {found.Form.Dtype.Text()}"))
                 .CopyTo(model.Memory.Slice(wanted.Offset, wanted.Length));
         }
-
-        return model;
     }
 
     /// <summary>Returns the shape of the exchanged tensors, for a run whose model is known only from this file.</summary>
@@ -84,7 +101,7 @@ internal sealed class WeightsFile
     /// <exception cref="MalformedInputException">No tensor is selected, or a pattern matches none.</exception>
     public ModelShape Travelling(IReadOnlyList<string> patterns)
     {
-        if (TensorPatterns.FlawOf(patterns, [.. Floats.SelectMany(tensor => NamesOf(tensor.Name))]) is { } flaw)
+        if (TensorPatterns.FlawOf(patterns, [.. Floats.Concat(Agreed).SelectMany(tensor => NamesOf(tensor.Name))]) is { } flaw)
         {
             throw new MalformedInputException("training.parameters", $"{flaw}.");
         }
@@ -100,10 +117,11 @@ internal sealed class WeightsFile
                     + "Write it with \"fedactors model first\" and the run's training.parameters.");
         }
 
+        // A file lists its tensors by type, and a trainer by name.
+        chosen = Agreed.Any() ? [.. chosen.Concat(Agreed).OrderBy(tensor => tensor.Name, StringComparer.Ordinal)] : chosen;
         try
         {
-            return ModelShape.Of([.. chosen.Select(tensor => (tensor.Name, tensor.Dimensions))])
-                .WithBuffers(name => Roles?.Buffers.Contains(name) ?? ModelShape.IsRunningStatistic(name));
+            return ModelShape.Of([.. chosen.Select(tensor => (tensor.Name, tensor.Dimensions))]).WithBuffers(IsBuffer);
         }
         catch (ArgumentException error)
         {
@@ -130,6 +148,9 @@ internal sealed class WeightsFile
         tensor.Write(bytes => found |= TensorPrimitives.IsInfinityAny(MemoryMarshal.Cast<byte, float>(bytes)));
         return found;
     }
+
+    private bool IsBuffer(string name) => Roles is null
+        ? ModelShape.IsRunningStatistic(name) : Roles.Buffers.Contains(name) || Roles.Agreed?.ContainsKey(name) == true;
 
     private IReadOnlyList<string> NamesOf(string name) => Roles?.NamesOf(name) ?? [name];
 

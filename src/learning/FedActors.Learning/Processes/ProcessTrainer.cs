@@ -107,11 +107,12 @@ internal sealed class ProcessTrainer(TrainerProcesses processes, int centre, Exa
     {
         bool tells = task.Local.ExamplePrivacy is null || secrets.ReleasesMetrics;
         var state = new TrainerState(task);
+        var integers = new OwnIntegers(processes.Tensors, task, processes.WarnOfLimit);
         Evaluation? received = task.Local.EvaluateFirst && tells
             ? ProcessEvaluator.Measure(lease, centre, isTraining: true, examples, model)
             : null;
         TrainerMessage.Trained trained = lease.Process.Train(
-            MessageOf(task, lease.Set) with { Frozen = search.Frozen }, model, task.Objective?.Anchor,
+            MessageOf(task, lease.Set) with { Frozen = search.Frozen }, integers.Apply(model), task.Objective?.Anchor,
             task.Objective?.Correction, update,
             taken => processes.Progressed?.Invoke($"{what}: {taken} steps so far"), cancellation, task.Enough, state);
         lease.IsStateless = trained.IsStateless;
@@ -126,6 +127,7 @@ internal sealed class ProcessTrainer(TrainerProcesses processes, int centre, Exa
         }
 
         MemoryLimit? limit = search.Succeed(trained);
+        integers.Record(model, update);
         TrainingOutcome outcome = Checked(what, task, trained, received, model, update);
         if (outcome is not TrainingOutcome.Trained sound)
         {
@@ -139,6 +141,7 @@ internal sealed class ProcessTrainer(TrainerProcesses processes, int centre, Exa
         }
 
         state.Save();
+        integers.Save();
         return sound with { Limit = limit };
     }
 

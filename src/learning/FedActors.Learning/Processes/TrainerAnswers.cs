@@ -40,7 +40,7 @@ internal static class TrainerAnswers
 
     private static bool IsValid(object message) => message switch
     {
-        Ready ready => ready.Parameters.Concat(ready.Others ?? []).All(IsTensor),
+        Ready ready => ready.Parameters.Concat(ready.Others ?? []).Concat(ready.Empty ?? []).All(IsTensor),
         Taken taken => IsDigest(taken.FrozenDigest) && IsDigest(taken.KeptDigest),
         Trained trained => trained.Steps >= 0,
         Evaluated found => found.Examples >= 0,

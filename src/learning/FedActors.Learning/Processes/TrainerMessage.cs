@@ -94,6 +94,10 @@ public static class TrainerMessage
         /// </summary>
         public IReadOnlyList<Tensor>? Others { get; init; }
 
+        /// <summary>The tensors without values, which a strict load expects in a file all the same.</summary>
+        [JsonInclude, JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+        internal IReadOnlyList<Tensor>? Empty { get; init; }
+
         /// <summary>The name of the model's last parameter, whose layer may have another size in <c>model.from</c>.</summary>
         [JsonInclude, JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
         internal string? LastParameter { get; init; }
@@ -181,7 +185,8 @@ public static class TrainerMessage
     {
         /// <summary>
         /// The roles of tensors. A buffer is averaged but never updated by an optimiser. Tensors with the role "frozen" or
-        /// "kept" are not exchanged. A "frozen" tensor can still be selected for training, but a "kept" tensor cannot.
+        /// "kept" are not in the trainer's first vector. A run can select a "frozen" tensor for training, and a "kept" one with
+        /// an integer type for agreement.
         /// </summary>
         public const string Buffer = "buffer", Frozen = "frozen", Kept = "kept";
 
@@ -196,6 +201,16 @@ public static class TrainerMessage
 
         /// <summary>The tensor's name in a PEFT adapter file.</summary>
         public string? AdapterName { get; init; }
+
+        /// <summary>
+        /// The element type of an integer or boolean buffer whose values float32 holds exactly, such as I64; otherwise null.
+        /// </summary>
+        [JsonInclude, JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+        internal string? IntegerType { get; init; }
+
+        /// <summary>Whether every site continues from the mean of these integers, as under Flower and NVFlare.</summary>
+        [JsonInclude, JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+        internal bool IsAveraged { get; init; }
 
         /// <summary>Whether this is a running statistic of a frozen layer, which the trainer can keep fixed.</summary>
         [JsonInclude, JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]

@@ -6,6 +6,9 @@ namespace FedActors.Learning.Processes;
 /// <summary>The tensors of a trainer's model, their roles, and the subset that the run exchanges.</summary>
 internal sealed class TrainerTensors
 {
+    // Most large integer tensors are constants, such as attention masks, which must not multiply the size of an update.
+    private const long AgreedValuesMin = 1 << 16;
+
     private readonly Dictionary<string, Tensor> _named = new(StringComparer.Ordinal);
     private Func<TrainerWorker, (Taken Text, float[] Numbers)>? _arrange;
 
@@ -21,9 +24,24 @@ internal sealed class TrainerTensors
                 _named.TryAdd(name, tensor);
             }
         }
+
+        Empty = [.. (ready.Empty ?? []).Where(tensor => tensor.Values == 0).DistinctBy(tensor => tensor.Name)];
+        Agreed = ChooseAgreed(ready.Others ?? [], valuesMax: Math.Max(AgreedValuesMin, Shape.Dimension));
     }
 
     public IReadOnlyList<Tensor> All { get; }
+
+    /// <inheritdoc cref="Ready.Empty"/>
+    public IReadOnlyList<Tensor> Empty { get; }
+
+    /// <summary>The integer and boolean tensors that a new run exchanges, so that the sites' values reach the model.</summary>
+    public IReadOnlySet<Tensor> Agreed { get; }
+
+    /// <summary>The places of those <see cref="Agreed"/> tensors that this run exchanges.</summary>
+    public IReadOnlyList<TensorShape> Integers { get; private set; } = [];
+
+    /// <summary>The patterns of <c>training.parameters</c>.</summary>
+    public IReadOnlyList<string> Patterns { get; set; } = [];
 
     /// <summary>The shape of the tensors that the run exchanges.</summary>
     public ModelShape Shape { get; private set; }
@@ -45,6 +63,8 @@ internal sealed class TrainerTensors
     /// <summary>Returns the tensor with the given name or alias, or null.</summary>
     public Tensor? Find(string name) => _named.GetValueOrDefault(name);
 
+    public bool IsSelected(string name) => Patterns is [] || TensorPatterns.FitAny(Patterns, _named[name].Names);
+
     /// <summary>
     /// Selects the tensors to exchange. The selection applies to the first trainer process and to all that are started later.
     /// </summary>
@@ -57,6 +77,7 @@ internal sealed class TrainerTensors
     public float[] Arrange(TrainerWorker first, ModelShape shape, Part part, ModelVector? whole = null)
     {
         (Shape, _arrange) = (shape, process => process.Arrange(part, whole is null ? default : whole.Values));
+        Integers = [.. shape.Tensors.Where(place => Agreed.Contains(_named[place.Name]))];
         (Arranged, float[] values) = _arrange(first);
         return !HoldsRest || values.Length == shape.Dimension ? values : throw new TrainerException(
             $"the trainer sent {values.Length} values for tensors that have {shape.Dimension}", isOver: true)
@@ -103,7 +124,8 @@ internal sealed class TrainerTensors
             Tensor tensor = _named[place.Name];
             Span<float> values = answer.Slice(place.Offset, place.Length);
             ReadOnlySpan<float> before = model.Slice(place.Offset, place.Length);
-            if (tensor.Role == Tensor.Kept || (task.Local.GradientOnly && place.IsBuffer != averaged.Contains(place.Name)))
+            bool isKept = tensor.Role == Tensor.Kept && !Agreed.Contains(tensor);
+            if (isKept || (task.Local.GradientOnly && place.IsBuffer != averaged.Contains(place.Name)))
             {
                 // Send zeros for this tensor. Otherwise, a seed node that does not recognise it as a buffer would treat its
                 // change as a gradient.
@@ -125,6 +147,24 @@ internal sealed class TrainerTensors
         }
 
         return null;
+    }
+
+    /// <summary>Takes all averaged tensors, and the smallest of the others that fit into the limit together.</summary>
+    private static HashSet<Tensor> ChooseAgreed(IEnumerable<Tensor> others, long valuesMax)
+    {
+        HashSet<Tensor> chosen = [];
+        long values = 0;
+        foreach (Tensor tensor in others.Where(each => each.Role == Tensor.Kept && IntegerTensor.IsInteger(each.IntegerType))
+            .OrderBy(tensor => tensor.Values).ThenBy(tensor => tensor.Name, StringComparer.Ordinal))
+        {
+            values += tensor.Values;
+            if (tensor.IsAveraged || values <= valuesMax)
+            {
+                chosen.Add(tensor);
+            }
+        }
+
+        return chosen;
     }
 
     /// <summary>

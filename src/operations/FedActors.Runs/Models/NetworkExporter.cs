@@ -67,7 +67,7 @@ internal abstract class NetworkExporter(string destination, ModelFormat? stated,
     protected ExportedModel WriteAdapter(string path)
     {
         var adapted = new WeightsFile(path);
-        string file = PeftExport.Write(adapted, destination, path, messages);
+        string file = PeftExport.Write(adapted, destination, path);
         return new ExportedModel(Identify(adapted), file, Format);
     }
 
@@ -77,7 +77,7 @@ internal abstract class NetworkExporter(string destination, ModelFormat? stated,
         scratch.CreateFolder(destination);
         var whole = new WeightsFile(fetcher.AddNetwork(scratch, network, Path.Combine(destination, "whole.safetensors")));
         WarnIfPartial(network.RunId, network.Partial, messages);
-        string file = PeftExport.Write(whole, destination, $"the model of run {network.RunId}", messages);
+        string file = PeftExport.Write(whole, destination, $"the model of run {network.RunId}");
         return new ExportedModel(network, file, Format);
     }
 

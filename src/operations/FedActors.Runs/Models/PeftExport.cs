@@ -8,9 +8,9 @@ internal static class PeftExport
     /// <exception cref="MalformedInputException">
     /// The model has no adapter, or the run also trained tensors outside the adapter.
     /// </exception>
-    public static string Write(WeightsFile model, string directory, string source, MessageSink messages)
+    public static string Write(WeightsFile model, string directory, string source)
     {
-        if (model.Roles is not { Adapter: { } adapter } roles)
+        if (model.Roles is not { Adapter: { } adapter })
         {
             throw new MalformedInputException(
                 source, "the file does not contain a peft adapter. For future runs, pass a peft model with one active adapter "
@@ -19,17 +19,11 @@ internal static class PeftExport
                     + "FILE).save_pretrained(FOLDER) in Python.");
         }
 
-        if (adapter.Lacks.Except(roles.Buffers).ToArray() is [_, ..] trained)
+        if (adapter.Lacks is [_, ..] trained)
         {
             throw new MalformedInputException(source, $"the run also trained {TensorPatterns.Some(trained, 3)}, which the "
                 + "adapter does not include. List their modules in the adapter's modules_to_save, or export the whole model "
                 + "with --format safetensors.");
-        }
-
-        if (adapter.Lacks is [_, ..] buffers)
-        {
-            messages.Note($"the adapter does not include the buffers {TensorPatterns.Some(buffers, 3)}. If training changes "
-                + "them, list their modules in the adapter's modules_to_save.");
         }
 
         Dictionary<string, StoredTensor> named =

@@ -76,10 +76,9 @@ public sealed class ModelShape : IEquatable<ModelShape>
         return new ModelShape(laid.ToImmutable(), (int)offset);
     }
 
-    /// <summary>Lays out tensors from other shapes consecutively, preserving which tensors are marked as buffers.</summary>
+    /// <summary>Lays out tensors from other shapes consecutively, preserving their flags.</summary>
     internal static ModelShape Pack(IReadOnlyList<TensorShape> tensors) =>
-        Of([.. tensors.Select(tensor => (tensor.Name, tensor.Dimensions.ToArray()))])
-            .WithBuffers(tensors.Where(tensor => tensor.IsBuffer).Select(tensor => tensor.Name).ToHashSet().Contains);
+        Of([.. tensors.Select(tensor => (tensor.Name, tensor.Dimensions.ToArray()))]).WithFlagsOf(tensors);
 
     /// <summary>Whether the name is a PyTorch name for a running statistic of a normalisation layer.</summary>
     internal static bool IsRunningStatistic(string name) => name[(name.LastIndexOf('.') + 1)..] is "running_mean" or RunningVariance;
@@ -90,6 +89,18 @@ public sealed class ModelShape : IEquatable<ModelShape>
     /// </summary>
     internal ModelShape WithBuffers(Func<string, bool> isBuffer) =>
         new([.. _tensors.Select(tensor => tensor with { IsBuffer = isBuffer(tensor.Name) })], Dimension);
+
+    /// <summary>Returns a copy of this shape in which these buffers are <see cref="TensorShape.IsFixed"/>.</summary>
+    internal ModelShape WithFixed(IEnumerable<string> names)
+    {
+        HashSet<string> chosen = [.. names];
+        return new([.. _tensors.Select(tensor => tensor with { IsFixed = chosen.Contains(tensor.Name) })], Dimension);
+    }
+
+    /// <summary>Returns a copy of this shape whose tensors have the flags of those with the same names.</summary>
+    internal ModelShape WithFlagsOf(IReadOnlyList<TensorShape> others) =>
+        WithBuffers(others.Where(tensor => tensor.IsBuffer).Select(tensor => tensor.Name).ToHashSet().Contains)
+            .WithFixed(others.Where(tensor => tensor.IsFixed).Select(tensor => tensor.Name));
 
     /// <summary>Returns the tensor with the given name, or null if there is none.</summary>
     public TensorShape? Find(string name) => _tensors.FirstOrDefault(tensor => tensor.Name == name);
@@ -134,6 +145,9 @@ public sealed record TensorShape(string Name, IReadOnlyList<int> Dimensions, int
     /// Whether the tensor holds untrained statistics, such as a running mean, that are averaged over the sites.
     /// </summary>
     internal bool IsBuffer { get; init; }
+
+    /// <summary>Whether the server leaves this buffer as it is, because the run's noise would destroy its integers.</summary>
+    internal bool IsFixed { get; init; }
 }
 
 /// <summary>
