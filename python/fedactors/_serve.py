@@ -7,7 +7,7 @@ import functools
 import sys
 from typing import Any, Callable, Iterator
 
-from . import _layer_inputs, _layers, _state, _statistics, _steps
+from . import _files, _layer_inputs, _layers, _state, _statistics, _steps
 from . import _session as session
 from ._batches import SiteData, of_site
 from ._errors import ShareableError, describe_lack, warn_once
@@ -20,6 +20,7 @@ from ._sites import Sites, announce_examples
 from ._task import Task
 from ._validation import describe_rows
 from .models import ArrayModel, LinearModel, TorchModel
+from .models.unsaved import UnsavedState
 
 #: The single task of a script that is run outside FedActors.
 TRIAL_TASK: dict[str, Any] = {
@@ -64,6 +65,7 @@ def tasks(
         if test is not None or evaluate is not None:
             print("fedactors: evaluation:", evaluator.describe(of_site(test, 0)))
         return
+    unsaved = UnsavedState(model) if isinstance(trained, TorchModel) else None
     copies = trained.count_copies() if isinstance(trained, TorchModel) else 1
     sees = isinstance(trained, TorchModel) and trained.sees(copies)
     ready = {
@@ -75,6 +77,7 @@ def tasks(
         "parameter_order": _layers.list_parameters(trained),
         "measures_statistics": bool(_statistics.list_layers(trained)),
         "measures_inputs": isinstance(trained, TorchModel),
+        "loads_fresh_module": unsaved is not None,
         # Only the first rank of torchrun has a pipe.
         "fetches": session.ranks is None,
         "finishes": session.finishes,
@@ -135,6 +138,11 @@ def tasks(
                 elif text.get("wants_inputs_of"):
                     forward = functools.partial(evaluator.pass_once, wanted, centre)
                     pipe.write(EVALUATED, {"examples": 0}, _layer_inputs.collect(trained, text["wants_inputs_of"], forward))
+                elif unsaved is not None and text.get("is_fresh"):
+                    with unsaved.reset():
+                        if text.get("file"):
+                            _files.load(model, text["file"])
+                        pipe.write(EVALUATED, *evaluator.measure(wanted, text["wants_answers"], centre))
                 else:
                     pipe.write(EVALUATED, *evaluator.measure(wanted, text["wants_answers"], centre))
         except Exception as error:
@@ -148,7 +156,7 @@ def tasks(
         try:
             fields = trained.finish()
             answer, result = task._end()
-            answer.update(fields)
+            answer.update(fields, unsaved=unsaved and unsaved.list_changed())
             if task.state or before is not None:
                 pipe.write(_state.STATE, {}, _state.dump(task.state, model))
             answer["is_stateless"] = sites.end_task()

@@ -61,6 +61,7 @@ internal sealed partial class NetworkTrainer : IHoldsTensors
         Parameters = _state.Sent,
         Others = [.. _state.All.Except(_state.Sent)],
         Empty = _state.Empty is [] ? null : _state.Empty,
+        LoadsFreshModule = true,
         LastParameter = _state.LastParameter,
     };
 }

@@ -11,6 +11,7 @@ internal sealed partial class NetworkTrainer(NetworkSource source, string device
     private readonly Dictionary<int, IExamples> _sets = [];
     private readonly Dictionary<int, OwnExamples> _sites = [];
     private readonly HashSet<string> _warnings = [];
+    private TrainerMessage.Start? _start;
     private IReadOnlyList<int>? _picture;
     private bool _hasNoLabel, _isAtNode;
     private int _batchSize;
@@ -43,13 +44,13 @@ internal sealed partial class NetworkTrainer(NetworkSource source, string device
     public (TrainerMessage.Ready Ready, float[] First) Start(TrainerMessage.Start start)
     {
         var context = new NetworkContext(start);
-        _isAtNode = start.IsAlone;
+        (_start, _isAtNode) = (start, start.IsAlone);
         try
         {
             Device chosen = TorchDevice.Choose(device, Warn);
             random.manual_seed(start.Seed);
             Network = source.Create(start, context, chosen);
-            _sample = start.Features > 0 ? SentExamples.Sample(start) : LoadSites(start, context);
+            _sample ??= start.Features > 0 ? SentExamples.Sample(start) : LoadSites(start, context);
             (_picture, _hasNoLabel, _batchSize) = (start.Picture, start.HasNoLabel == true, start.BatchSize);
             Tensors = SelectTensors();
             var first = new float[Tensors.Length];
@@ -112,6 +113,13 @@ internal sealed partial class NetworkTrainer(NetworkSource source, string device
     }
 
     public TrainerMessage.Trained Train(
+        TrainerMessage.Train task, float[] model, float[] anchor, float[]? correction, Span<float> result, TrainerTurn turn) =>
+        RunTask(task, model, anchor, correction, result, turn) with
+        {
+            Unsaved = Network.IsBuiltIn ? null : UnsavedFields.List(Network.Module),
+        };
+
+    private TrainerMessage.Trained RunTask(
         TrainerMessage.Train task, float[] model, float[] anchor, float[]? correction, Span<float> result, TrainerTurn turn)
     {
         IExamples examples = task.Set > 0 ? _sets[task.Set] : SiteOf(task.Centre).Train;
@@ -179,8 +187,14 @@ internal sealed partial class NetworkTrainer(NetworkSource source, string device
         try
         {
             Tensors.Load(model);
+            NetworkTrainer? fresh = asked.IsFresh ? LoadFresh(asked.File) : null;
             random.manual_seed(0);
             IExamples examples = FindExamples(asked);
+            if (fresh is not null)
+            {
+                return fresh.Score(asked, examples);
+            }
+
             if (asked.WantsLabels)
             {
                 int outputs = _scored is null ? 0 : Probe.OutputOfPair(_scored).Length;
@@ -209,6 +223,27 @@ internal sealed partial class NetworkTrainer(NetworkSource source, string device
     }
 
     public void Dispose() => Network.Module.Dispose();
+
+    /// <summary>
+    /// Returns a trainer whose new module has this one's tensors, or those of a file. It is left to the garbage collector,
+    /// because a user's modules may share a static part.
+    /// </summary>
+    private NetworkTrainer LoadFresh(string? file)
+    {
+        var fresh = new NetworkTrainer(source, device) { SiteNames = SiteNames, Warned = _ => { }, _sample = _sample };
+
+        // Whoever loads the file has another random seed.
+        fresh.Start(_start! with { Seed = _start.Seed + 1 });
+        if (file is not null)
+        {
+            fresh._state!.LoadModel(new WeightsFile(file));
+            return fresh;
+        }
+
+        TensorFile tensors = _state!.ToFile(_state.All.Select(entry => entry.Name));
+        fresh._state!.Load(new WeightsFile(tensors, "the trained module"), fresh._state.All);
+        return fresh;
+    }
 
     private (TrainerMessage.Evaluated Result, float[] Answers) Score(TrainerMessage.Evaluate asked, IExamples examples)
     {

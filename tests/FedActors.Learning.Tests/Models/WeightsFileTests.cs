@@ -56,7 +56,31 @@ public sealed class WeightsFileTests : IDisposable
     }
 
     [Theory]
+    [InlineData("BOOL", 1, 1)]
+    [InlineData("U8", 255, 255)]
+    [InlineData("I8", -127.8f, -128)]
+    [InlineData("U16", 65_535, 65_535)]
+    [InlineData("I16", -300, -300)]
+    [InlineData("U32", 2.4f, 2)]
+    [InlineData("I32", -70_000, -70_000)]
+    [InlineData("U64", 1 << 24, 1 << 24)]
+    [InlineData("I64", -(1 << 24), -(1 << 24))]
+    public void Exchanged_integers_are_filed_in_their_type_and_read_back_in_the_trainers_order(string type, float mean, int whole)
+    {
+        var roles = new TensorRoles { Kept = ["z"], Agreed = new Dictionary<string, IntegerTensor> { ["z"] = new(type) } };
+        var trained = new ModelVector(ModelShape.Of(("a", [1]), ("z", [2])), [0.5f, 0, mean]);
+
+        new ModelRest(() => [], roles).Join(TensorFile.Of(trained), new Dictionary<string, string>()).Save(_path);
+
+        var file = new WeightsFile(_path);
+        Assert.Equal(type, file.Find(["z"])!.Form.Dtype.Text());
+        Assert.Equal([0.5f, 0, whole], file.Read(file.Travelling([])).Values.ToArray());
+    }
+
+    [Theory]
     [InlineData("{")]
+    [InlineData("""{"agreed":{"a":{"type":"F16"}}}""")]
+    [InlineData("""{"empty":{"a":[1]}}""")]
     [InlineData("""{"frozen":null}""")]
     [InlineData("""{"tied":[[]]}""")]
     [InlineData("""{"kept_digest":"x"}""")]

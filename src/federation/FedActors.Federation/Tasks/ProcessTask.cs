@@ -365,6 +365,10 @@ internal sealed class ProcessSites(TrainerProcesses processes, SiteExamples? exa
         return CreateTrainer(PoolsOwnExamples ? TrainerProcesses.AllSites : 0, rows, groups);
     }
 
+    /// <inheritdoc cref="SavedModelCheck.RequireFile"/>
+    public void RequireFile(ModelVector model, string file) =>
+        processes.SavedModel.RequireFile(site: 0, examples?.Train[0], model.Values, file);
+
     public TestOwner FindTestOwner()
     {
         if (examples is not null)

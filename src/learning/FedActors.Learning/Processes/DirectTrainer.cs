@@ -79,7 +79,8 @@ internal sealed class DirectTrainer : TrainerWorker
         // Code that was written for a data set's test items may fail on its training items. The run then warns, as on a cluster.
         bool isForValidation =
             asked is { Rows: not null } or { WantsLabels: true } or { WantsStatistics: true } or { WantsInputsOf: not null };
-        return Call(() => _program.Evaluate(asked, weights), isOptional: error => isForValidation || error.IsLackOfMemory());
+        bool mayFail = isForValidation || asked.IsOptional;
+        return Call(() => _program.Evaluate(asked, weights), isOptional: error => mayFail || error.IsLackOfMemory());
     }
 
     public override void Dispose() => (_program as IDisposable)?.Dispose();

@@ -15,9 +15,6 @@ internal sealed class OwnIntegers(TrainerTensors tensors, TrainingTask task, Act
     private readonly float[]? _before = tensors.Integers is [] ? null : task.Memory?.Find(MemoryName, task.Round);
     private float[] _after = [];
 
-    /// <summary>The tensors whose changes stay at the site in this task.</summary>
-    public string[] Withheld => [.. tensors.Integers.Where(place => FindObstacle(place) is not null).Select(place => place.Name)];
-
     /// <summary>Returns the model that the trainer starts from.</summary>
     public ReadOnlySpan<float> Apply(ReadOnlySpan<float> model)
     {

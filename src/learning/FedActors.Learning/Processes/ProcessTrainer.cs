@@ -116,6 +116,11 @@ internal sealed class ProcessTrainer(TrainerProcesses processes, int centre, Exa
             task.Objective?.Correction, update,
             taken => processes.Progressed?.Invoke($"{what}: {taken} steps so far"), cancellation, task.Enough, state);
         lease.IsStateless = trained.IsStateless;
+        if (tells)
+        {
+            processes.SavedModel.RequireAfterTask(lease, centre, examples, task.Round.Value, trained, model);
+        }
+
         processes.Succeeded();
         processes.LastTrained = trained;
         processes.Scoring.Observe(centre, trained);

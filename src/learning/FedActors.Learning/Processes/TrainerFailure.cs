@@ -3,7 +3,7 @@ namespace FedActors.Learning.Processes;
 /// <summary>The kind of a trainer's failure. The node words it, so it may leave the site whatever the code does.</summary>
 internal enum TrainerFailure
 {
-    Error, Crash, Silence, Memory, Processes, Disk, Output, Protocol, Model, Sandbox, Denied, Download, Variable,
+    Error, Crash, Silence, Memory, Processes, Disk, Output, Protocol, Model, Sandbox, Denied, Download, Variable, Unsaved,
 }
 
 /// <summary>Why the node terminated a trainer.</summary>
@@ -41,6 +41,7 @@ internal static class TrainerFailures
             + "it, add its cache to trainer.sandbox.files, and then restart its node",
         TrainerFailure.Variable => "the code lacks an environment variable; the site can add it to trainer.sandbox.variables, "
             + "and then restart its node",
+        TrainerFailure.Unsaved => "the code's model depends on values that no model file holds, such as a plain attribute",
         _ => "the code raised an error",
     };
 }

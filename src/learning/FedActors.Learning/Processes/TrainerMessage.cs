@@ -128,6 +128,10 @@ public static class TrainerMessage
         /// <summary>Whether the trainer supports <see cref="Evaluate.WantsInputsOf"/>.</summary>
         public bool MeasuresInputs { get; init; }
 
+        /// <summary>Whether the trainer supports <see cref="Evaluate.IsFresh"/>.</summary>
+        [JsonInclude]
+        internal bool LoadsFreshModule { get; init; }
+
         /// <summary>Whether the trainer has its own test examples.</summary>
         public bool HasTests { get; init; }
 
@@ -468,6 +472,10 @@ public static class TrainerMessage
         /// Maps the name of each tensor that the trainer stores in 16 bits to its type, BF16 or F16; null if there are none.
         /// </summary>
         public IReadOnlyDictionary<string, string>? Rounded { get; init; }
+
+        /// <summary>The names of the module's values that no file holds, and that may differ in a fresh module.</summary>
+        [JsonInclude, JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+        internal IReadOnlyList<string>? Unsaved { get; init; }
     }
 
     /// <summary>A request to evaluate a model. The model is sent after this message.</summary>
@@ -521,6 +529,17 @@ public static class TrainerMessage
         /// </summary>
         [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
         public string? WantsInputsOf { get; init; }
+
+        /// <summary>Whether to evaluate a fresh module that has only what a file of this model would hold.</summary>
+        [JsonInclude, JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+        internal bool IsFresh { get; init; }
+
+        /// <summary>The path of a model file for the fresh module to load; null if there is none yet.</summary>
+        [JsonInclude, JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+        internal string? File { get; init; }
+
+        /// <summary>Whether the run continues if the evaluation fails. The trainer is not told.</summary>
+        internal bool IsOptional { get; init; }
     }
 
     /// <summary>

@@ -10,8 +10,8 @@ internal sealed class TrainerProcesses : IDisposable
     /// <summary>The index that stands for the examples of all sites together.</summary>
     public const int AllSites = -1;
 
-    // The identifying number of the temporary example set. Each temporary set replaces the previous one.
-    private const int Passing = int.MaxValue;
+    /// <summary>The identifying number of the temporary example set. Each temporary set replaces the previous one.</summary>
+    public const int Passing = int.MaxValue;
 
     private readonly TrainerCommand _command;
     private readonly TrainerMessage.Start _start;
@@ -45,6 +45,7 @@ internal sealed class TrainerProcesses : IDisposable
         _places = new SemaphoreSlim(processesMax, processesMax);
         Scoring = new ScoringBatch(start.BatchSize);
         Limits = new BatchLimits(WarnOfLimit);
+        SavedModel = new SavedModelCheck(this);
 
         // Every process may end up holding every site's examples, so limit each process's examples to a fraction of the total
         // memory limit.
@@ -98,6 +99,8 @@ internal sealed class TrainerProcesses : IDisposable
 
     public BatchLimits Limits { get; }
 
+    public SavedModelCheck SavedModel { get; }
+
     /// <summary>Read it only after <see cref="Arrange"/>.</summary>
     public LayerLimits Layers =>
         LazyInitializer.EnsureInitialized(ref field, () => new LayerLimits(Ready.ParameterOrder, Tensors));
@@ -129,6 +132,8 @@ internal sealed class TrainerProcesses : IDisposable
 
     /// <inheritdoc cref="Confinement.IsCarried"/>
     public bool IsCarried => _command.IsCarried;
+
+    public bool IsConfined => _command.Confinement is not null;
 
     /// <summary>Receives every failure of a task or an evaluation, with the details that stay at the site.</summary>
     public Action<TrainerException>? Failing { get; set; }

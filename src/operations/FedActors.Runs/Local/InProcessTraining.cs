@@ -73,7 +73,13 @@ internal sealed class InProcessTraining : TrainingBackend
 
         // An interrupted command must end at once, and has stored its model. A program gets the model that it has so far.
         bool scores = Directory is null ? end.CommittedRounds > 0 : !stop.IsCancellationRequested;
-        return new UnscoredRun(Options.Run, Task, log, end, summary, scores ? models.Find(final) : null)
+        ModelVector? model = scores ? models.Find(final) : null;
+        if (model is not null && File.Exists(ModelPath) && Task.Sites is ProcessSites sites)
+        {
+            sites.RequireFile(model, ModelPath);
+        }
+
+        return new UnscoredRun(Options.Run, Task, log, end, summary, model)
         {
             Contributions = meter,
             Personal = new PersonalModels(Options.Run, end.CommittedRounds, journal.MemoryOf),
