@@ -123,7 +123,8 @@ class TensorRolesTests(InFolder):
         known, first = arranged(model), model.order.clone()
         model.order += 1
         with contextlib.redirect_stderr(io.StringIO()) as said:
-            known.load(Incoming.of(vector(known)))
+            known.finish()
+        known.load(Incoming.of(vector(known)))
         self.assertTrue(torch.equal(model.order, first))
         self.assertIn("order changes in training", said.getvalue())
         known.load(Incoming.of(vector(known)), TASK)

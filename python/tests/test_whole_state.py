@@ -17,8 +17,9 @@ with contextlib.suppress(ImportError):
     from safetensors.torch import load_file
     from torch import nn
 
+    from fedactors._errors import ShareableError
     from fedactors.adapters._layouts import watching_modules
-    from fedactors.adapters._tensors import Tensors
+    from fedactors.adapters._tensors import ClientModel, Tensors
     from fedactors.models.unsaved import UnsavedState
 
 NETWORK = """
@@ -156,6 +157,16 @@ class ModuleStateTests(unittest.TestCase):
 
         found = {name: (value.dtype.name, value.item()) for name, value in tensors.current(copy=True).items()}
         self.assertEqual(found, dict(w=("float64", 0), flag=("bool", True), count=("float64", 1.5), seed=("int64", 2**40)))
+
+    def test_a_client_that_changes_what_cannot_be_averaged_is_refused_by_name(self):
+        tensors = Tensors({"w": numpy.zeros(1), "least": numpy.array([numpy.inf])})
+        model = ClientModel(tensors, "a test")
+        model.arrange({"trained": ["w"]})
+        tensors.take({"w": numpy.ones(1), "least": numpy.array([numpy.inf])})
+        model.finish()
+        tensors.take({"w": numpy.ones(1), "least": numpy.ones(1)})
+
+        self.assertRaisesRegex(ShareableError, "the client changes least", model.finish)
 
     def test_what_no_state_dict_holds_is_listed_and_reset_for_a_while(self):
         model = nn.Sequential(nn.Linear(1, 1), nn.LSTM(1, 1))

@@ -30,7 +30,7 @@ public sealed class FineTuningCommandTests
         Run(directory, "up", "study", "--exit-when-run-ends");
 
         Assert.Contains("keep their initial ones: head.bias, head.weight", created);
-        Assert.Equal("head.bias[2], head.weight[2x8]",
+        Assert.Equal("head.bias[2], head.weight[2x8], order[8]",
             $"{new WeightsFile(directory["study/kits/seed-1/first.safetensors"]).Travelling([])}");
         string kept =
             Assert.Single(Directory.GetFiles(directory["study/kits/a"], "model.safetensors", SearchOption.AllDirectories));

@@ -46,7 +46,7 @@ public sealed class FrozenBaseClusterTests
 
         OperatorCommand.Ask("model", "export", "--kit", cluster.Operator(), "--to", Path.Combine(directory, "model.safetensors"));
         RequireWholeModel(directory);
-        Assert.Contains(" 18 parameters", made);
+        Assert.Contains(" 26 parameters", made);
     }
 
     [Fact]
@@ -69,7 +69,7 @@ public sealed class FrozenBaseClusterTests
         cluster.Ask("model", "export", "--run", "tuned", "--to", Path.Combine(directory, "model.safetensors"));
         RequireWholeModel(directory);
         Assert.All(nodes, node => Assert.Contains(
-            node.Said("started"), line => line.Sentence.Contains(" 18 parameters", StringComparison.Ordinal)));
+            node.Said("started"), line => line.Sentence.Contains(" 26 parameters", StringComparison.Ordinal)));
     }
 
     private static string WriteBase(string directory)

@@ -11,7 +11,7 @@ import numpy
 from .. import _values
 from .._errors import ShareableError, warn_once
 from ..models import ArrayModel
-from ..models.roles import BUFFER, KEPT
+from ..models.roles import BUFFER, KEPT, Entry
 from ._errors import AdapterError, OtherWorkflow, not_carried_over
 from ._layouts import Layout, Slot
 
@@ -157,6 +157,14 @@ class ClientModel(ArrayModel):
         for entry in self.entries:
             if entry.name in tensors.integer_types:
                 entry.integer_type, entry.is_averaged = tensors.integer_types[entry.name], True
+
+    def report_change(self, entry: Entry) -> None:
+        # A run that began under release 0.9.0 sends no integers at all.
+        if not entry.is_averaged:
+            raise ShareableError(
+                f"the client changes {entry.name}, which begins with values that are not finite or with integers above 2^24. Its "
+                "own framework would average it, but FedActors cannot. Give it finite, smaller initial values"
+            )
 
     def role_of(self, name: str, value: Any) -> str:
         if name not in self._tensors.shared:

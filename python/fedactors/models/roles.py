@@ -57,8 +57,10 @@ class Entry:
         return list({identity(value): value for value in self.values}.values())
 
     def describe(self) -> dict[str, Any]:
-        optional = {"role": self.role != PARAMETER and self.role, "aliases": self.names[1:], "adapter_name": self.adapter_name}
-        optional.update(integer_type=self.integer_type, is_averaged=self.is_averaged)
+        optional = {
+            **{"role": self.role != PARAMETER and self.role, "aliases": self.names[1:], "adapter_name": self.adapter_name},
+            **{"integer_type": self.integer_type, "is_averaged": self.is_averaged},
+        }
         return {"name": self.name, "shape": self.shape, **{key: value for key, value in optional.items() if value}}
 
 
@@ -171,6 +173,8 @@ class TensorSet:
         """Validates the model after a task, and returns its fields of the `trained` frame."""
         self.refresh()
         self._require_shapes()
+        for entry in self._list_changed_kept():
+            self.report_change(entry)
         rounded = {}
         for entry in self.vector:
             first, *others = entry.distinct
@@ -183,6 +187,13 @@ class TensorSet:
             if narrow := next((name for name in ("BF16", "F16") if name in types), None):
                 rounded[entry.name] = narrow
         return {"rounded": rounded} if rounded else {}
+
+    def report_change(self, entry: Entry) -> None:
+        """Called if training has changed a tensor that stays at the site."""
+        warn_once(
+            f"{entry.name} changes in training and is not sent, because it is too large or float32 cannot hold it. Each site "
+            "trains with its own values; evaluation and model files have the initial ones, and are incomplete"
+        )
 
     def save(self, of: Callable[[Any], Any] = lambda value: value) -> Outgoing:
         """Returns the vector as a payload. `of` maps each tensor that is not a buffer, for example to its gradient."""
@@ -206,16 +217,15 @@ class TensorSet:
                 for value in entry.distinct:
                     file.fill(name, value)
 
+    def _list_changed_kept(self) -> list[Entry]:
+        entries = (entry for entry in self._first if _values.shape_of(entry.value) == entry.shape)
+        return [entry for entry in entries if not _values.equal(entry.value, self._first[entry])]
+
     def _use_first_values(self) -> None:
         """Resets kept tensors to their initial values, so that evaluation matches the run's model files."""
-        for entry, first in self._first.items():
-            if _values.shape_of(entry.value) == entry.shape and not _values.equal(entry.value, first):
-                warn_once(
-                    f"{entry.name} changes in training and is not sent, because it is too large or float32 cannot hold it. "
-                    "Each site trains with its own values; evaluation and model files are incomplete without them"
-                )
-                self._own.setdefault(entry, _values.clone(entry.value))
-                _values.assign(entry.value, first)
+        for entry in self._list_changed_kept():
+            self._own.setdefault(entry, _values.clone(entry.value))
+            _values.assign(entry.value, self._first[entry])
 
     def _use_own_values(self) -> None:
         for entry, own in self._own.items():

@@ -33,7 +33,9 @@ class UnsavedState:
         self._scopes: list[_Scope] = []
         for path, module in model.named_modules():
             self._add(f"{path}.".lstrip("."), vars(module))
-            self._add(f"{path}.".lstrip("."), module._buffers)
+            # A scripted module keeps its buffers in C++.
+            if isinstance(module._buffers, dict):
+                self._add(f"{path}.".lstrip("."), module._buffers)
         # The script's own helper objects, such as a scaler, belong to the module that holds them.
         own = {module.__name__ for module in script_modules()} | {"__main__"}
         for scope in list(self._scopes):

@@ -79,6 +79,10 @@ internal sealed class ModuleState
     /// <summary>The tensors of the vector, until the run selects others.</summary>
     public IReadOnlyList<Entry> Sent => [.. All.Where(entry => entry.Role is null or Entry.Buffer)];
 
+    /// <summary>The names of the kept tensors that can affect predictions.</summary>
+    public IEnumerable<string> Kept =>
+        All.Where(entry => entry is { Role: Entry.Kept, IsCounter: false }).Select(entry => entry.Name);
+
     /// <inheritdoc cref="TrainerMessage.Ready.LastParameter"/>
     public string? LastParameter { get; }
 

@@ -14,7 +14,7 @@ internal sealed class NetworkTensors
 
     // In the module's order, so that the last name of a tied tensor sets its value, as in PyTorch's load_state_dict.
     private readonly Place[] _all;
-    private readonly (Tensor Buffer, Tensor Initial)[] _otherBuffers;
+    private readonly (string Name, Tensor Buffer, Tensor Initial)[] _otherBuffers;
     private readonly nn.Module[] _still;
     private readonly Place[] _inVector;
     private readonly FrozenValues _frozen, _stillStatistics;
@@ -58,7 +58,8 @@ internal sealed class NetworkTensors
         ParameterOrder = isTied ? null : [.. parameters.Select(place => place.Name)];
         Place[] rest = [.. found.Where(place => !_all.Any(chosen => chosen.Name == place.Name))];
         Freeze(rest);
-        _otherBuffers = [.. rest.Where(place => place.IsBuffer).Select(place => (place.Tensor, place.Tensor.clone()))];
+        _otherBuffers =
+            [.. rest.Where(place => place.IsBuffer).Select(place => (place.Name, place.Tensor, place.Tensor.clone()))];
         _still = [.. module.named_modules().Where(layer => rest.Any(place => place.Name == $"{layer.name}.running_mean"))
             .Select(layer => layer.module)];
         _frozen = new(rest.Where(place => !place.IsBuffer).Select(place => (place.Name, place.Tensor)));
@@ -116,6 +117,15 @@ internal sealed class NetworkTensors
 
     /// <summary>Returns the name of a frozen statistic that has changed since the last <see cref="Load"/>, or null.</summary>
     public string? FindMovedStatistic() => _stillStatistics.FindChanged();
+
+    /// <summary>Returns those of the named buffers that are outside the vector, and have changed in this task.</summary>
+    public string[] ListChangedBuffers(IEnumerable<string> names)
+    {
+        using DisposeScope scope = NewDisposeScope();
+        return [.. _otherBuffers.IntersectBy(names, other => other.Name)
+            .Where(other => !other.Buffer.eq(other.Initial).logical_or(other.Initial.isnan()).all().ToBoolean())
+            .Select(other => other.Name)];
+    }
 
     /// <summary>Gives the buffers outside the vector their initial values.</summary>
     public void ResetOtherBuffers()

@@ -113,11 +113,22 @@ internal sealed partial class NetworkTrainer(NetworkSource source, string device
     }
 
     public TrainerMessage.Trained Train(
-        TrainerMessage.Train task, float[] model, float[] anchor, float[]? correction, Span<float> result, TrainerTurn turn) =>
-        RunTask(task, model, anchor, correction, result, turn) with
+        TrainerMessage.Train task, float[] model, float[] anchor, float[]? correction, Span<float> result, TrainerTurn turn)
+    {
+        TrainerMessage.Trained trained = RunTask(task, model, anchor, correction, result, turn);
+        if (_state is null)
         {
-            Unsaved = Network.IsBuiltIn ? null : UnsavedFields.List(Network.Module),
-        };
+            return trained;
+        }
+
+        foreach (string name in Tensors.ListChangedBuffers(_state.Kept))
+        {
+            Warn($"{name} changes in training and is not sent, because it is too large or float32 cannot hold it. Each task "
+                + "begins with its initial values, and model files are incomplete");
+        }
+
+        return trained with { Unsaved = UnsavedFields.List(Network.Module) };
+    }
 
     private TrainerMessage.Trained RunTask(
         TrainerMessage.Train task, float[] model, float[] anchor, float[]? correction, Span<float> result, TrainerTurn turn)

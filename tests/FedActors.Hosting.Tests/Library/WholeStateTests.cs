@@ -43,9 +43,10 @@ public sealed class WholeStateTests : LibraryTest
     {
         RunResult result = await RunAsync(Train<Disagree>(), DrawSites());
 
-        Assert.Equal([("north", 10), ("south", 20)], Disagree.Seen.Distinct().Order());
-        Assert.Equal([15, 15], Read(result)["levels"].data<long>());
+        Assert.Equal([("north", 10), ("south", 21)], Disagree.Seen.Distinct().Order());
+        Assert.Equal([16, 16], Read(result)["levels"].data<long>());
         Assert.Contains(Log.Warnings, line => line.Contains("The sites do not agree on levels", StringComparison.Ordinal));
+        Assert.Contains(Log.Warnings, line => line.Contains("the model is incomplete", StringComparison.Ordinal));
     }
 
     [Fact]
@@ -165,7 +166,7 @@ public sealed class WholeStateTests : LibraryTest
             Tensor levels = module.get_buffer("levels")!;
             if (task.Round == 1)
             {
-                levels.fill_(task.Site == "north" ? 10 : 20);
+                levels.fill_(task.Site == "north" ? 10 : 21);
             }
 
             Seen.Add((task.Site, levels[0].item<long>()));

@@ -18,8 +18,6 @@ internal sealed record IntegerTensor(string Type, bool KeepsFractions = false)
     public static bool IsInteger(string? type) =>
         type is "BOOL" or "U8" or "I8" or "U16" or "I16" or "U32" or "I32" or "U64" or "I64";
 
-    public static bool AreWhole(float[] values) => values.All(value => Math.Abs(value - MathF.Round(value)) <= Tolerance);
-
     /// <summary>Returns the values of a tensor of integers, booleans or float32.</summary>
     public static float[] Read(StoredTensor tensor)
     {
@@ -27,6 +25,9 @@ internal sealed record IntegerTensor(string Type, bool KeepsFractions = false)
         tensor.Write(content.Write);
         return [.. content.ToArray().Chunk(tensor.Form.Dtype.Bits() / 8).Select(bytes => ReadValue(bytes, tensor.Form.Dtype))];
     }
+
+    /// <summary>Whether a file would hold a rounded mean, which need not be any site's value.</summary>
+    public bool IsDisputed(StoredTensor exchanged) => !KeepsFractions && !AreWhole(Read(exchanged));
 
     /// <summary>Converts the exchanged values to what a model file holds.</summary>
     public StoredTensor Convert(StoredTensor exchanged)
@@ -50,6 +51,8 @@ internal sealed record IntegerTensor(string Type, bool KeepsFractions = false)
 
         return new StoredTensor(exchanged.Form with { Dtype = dtype, ByteLength = (ulong)content.Length }, sink => sink(content));
     }
+
+    private static bool AreWhole(float[] values) => values.All(value => Math.Abs(value - MathF.Round(value)) <= Tolerance);
 
     private static float ReadValue(byte[] bytes, SafetensorsDtype dtype) => dtype switch
     {

@@ -50,6 +50,13 @@ internal sealed class ModelRest(Func<IReadOnlyList<StoredTensor>> tensors, Tenso
         return new TensorFile([.. whole.Values], roles?.AddTo(notes) ?? notes);
     }
 
+    /// <summary>Returns a warning for each integer tensor whose mean shows that the sites have different values.</summary>
+    public string[] ListDisputes(TensorFile trained) =>
+    [
+        .. trained.Tensors.Where(tensor => roles?.Agreed?.GetValueOrDefault(tensor.Name)?.IsDisputed(tensor) == true)
+            .Select(tensor => $"the model is incomplete: the sites do not agree on {tensor.Name}, so it has their rounded mean."),
+    ];
+
     private StoredTensor RestoreType(StoredTensor exchanged) =>
         roles?.Agreed?.GetValueOrDefault(exchanged.Name)?.Convert(exchanged) ?? exchanged;
 }

@@ -38,8 +38,7 @@ internal sealed class OwnIntegers(TrainerTensors tensors, TrainingTask task, Act
             own.CopyTo(start.AsSpan(place.Offset));
             if (FindObstacle(place) is null)
             {
-                warn($"The sites do not agree on {place.Name}, so no model file is complete for all of them. Each site trains "
-                    + "with its own values; evaluation and model files use the rounded mean.");
+                warn($"The sites do not agree on {place.Name}. This one trains with its own values, which no model file holds.");
             }
         }
 
@@ -65,10 +64,12 @@ internal sealed class OwnIntegers(TrainerTensors tensors, TrainingTask task, Act
             }
 
             received.CopyTo(own);
-            if (isChanged && !isAveraged)
+            if (isChanged)
             {
-                warn($"{place.Name} changes in training but is not sent, because {obstacle}. Each site trains with its own "
-                    + "values, and model files are incomplete without them.");
+                // A client has a counter for each normalisation layer, and one warning serves them all.
+                string name = isAveraged ? "An integer array of the client" : place.Name;
+                warn($"{name} changes in training but is not sent, because {obstacle}. Each site trains with its own values, "
+                    + "and model files are incomplete without them.");
             }
         }
 

@@ -55,8 +55,18 @@ internal sealed class SavedModelCheck(TrainerProcesses processes)
             return;
         }
 
-        using TrainerLease lease = processes.Take(null, CancellationToken.None, site);
-        if (FindDifference(lease, site, examples, model[..processes.Shape.Dimension], Path.GetFullPath(file)) is { } difference)
+        string? difference;
+        try
+        {
+            using TrainerLease lease = processes.Take(null, CancellationToken.None, site);
+            difference = FindDifference(lease, site, examples, model[..processes.Shape.Dimension], Path.GetFullPath(file));
+        }
+        catch (TrainerException error)
+        {
+            throw new MalformedInputException(file, $"the model is saved, but cannot be checked: {error.Message.TrimEnd('.')}.");
+        }
+
+        if (difference is not null)
         {
             throw new MalformedInputException(file, $"{Verdict} ({difference}). Keep all that the outputs depend on in "
                 + "parameters and persistent buffers that the run sends, and train again.");

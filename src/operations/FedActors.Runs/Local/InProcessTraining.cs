@@ -74,7 +74,7 @@ internal sealed class InProcessTraining : TrainingBackend
         // An interrupted command must end at once, and has stored its model. A program gets the model that it has so far.
         bool scores = Directory is null ? end.CommittedRounds > 0 : !stop.IsCancellationRequested;
         ModelVector? model = scores ? models.Find(final) : null;
-        if (model is not null && File.Exists(ModelPath) && Task.Sites is ProcessSites sites)
+        if (model is not null && summary.Partial is null && File.Exists(ModelPath) && Task.Sites is ProcessSites sites)
         {
             sites.RequireFile(model, ModelPath);
         }

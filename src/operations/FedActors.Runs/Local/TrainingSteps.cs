@@ -107,6 +107,11 @@ internal sealed class TrainingSteps : IDisposable
 
     private RunSummary Score(UnscoredRun trained, CancellationToken stop)
     {
+        if (Backend.Task.Rest is { } rest && trained.Model is { } model)
+        {
+            _messages.WarnAll(rest.ListDisputes(TensorFile.Of(model)));
+        }
+
         RunSummary summary = trained.Score();
         summary.Quality?.RequireAnswers(summary.Scenario);
         var scored = new ScoredTraining(Backend, trained, summary, DescribeModel(summary), () => AssembleModel(summary))

@@ -28,7 +28,9 @@ internal sealed class ModelFetcher(ClusterConnection cluster, CancellationToken 
                     return;
                 }
 
-                ModelRest.Of(new WeightsFile(initial)).Join(TensorFile.Open(trained), card.ToNotes()).Write(content.Write);
+                (ModelRest rest, TensorFile tensors) = (ModelRest.Of(new WeightsFile(initial)), TensorFile.Open(trained));
+                cluster.Messages.WarnAll(rest.ListDisputes(tensors));
+                rest.Join(tensors, card.ToNotes()).Write(content.Write);
             });
         }
         finally
