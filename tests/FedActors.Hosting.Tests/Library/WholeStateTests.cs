@@ -34,7 +34,7 @@ public sealed class WholeStateTests : LibraryTest
         Assert.Equal([-3, 70_000], plain.get_buffer("levels")!.data<long>());
         (Tensor rows, Tensor labels) = DrawRows(seed: 9);
         double loss = nn.functional.cross_entropy(plain.call(rows), labels).item<float>();
-        Assert.Equal(loss, result.Round(result.ModelRound!.Value).Metrics["loss"], 1e-5);
+        Assert.Equal(loss, result.Scores["loss"].Value, 1e-5);
         Assert.Empty(Log.Warnings);
     }
 

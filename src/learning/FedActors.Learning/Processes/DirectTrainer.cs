@@ -83,6 +83,8 @@ internal sealed class DirectTrainer : TrainerWorker
         return Call(() => _program.Evaluate(asked, weights), isOptional: error => mayFail || error.IsLackOfMemory());
     }
 
+    public override void Reject(int site, string reason) => _caller.TaskFailed(site, new ShareableException(reason));
+
     public override void Dispose() => (_program as IDisposable)?.Dispose();
 
     protected override void Send(TrainerMessage.Examples about, ReadOnlySpan<float> features, float[] answers)

@@ -39,6 +39,10 @@ internal sealed class SavedModelCheck(TrainerProcesses processes)
         {
             string flaw = $"{Verdict}, because no file holds {TrainerAnswers.Printable(TensorPatterns.Some(names, 5))} "
                 + $"({difference}). Register what the outputs depend on as a persistent buffer, and change it in place";
+
+            // A masked round may end with another reason, such as too few sites.
+            processes.WarnOfLimit($"A task fails: {flaw}.");
+            lease.Process.Reject(site, flaw);
             throw new TrainerException(flaw, isOver: false, told: Verdict) { Kind = TrainerFailure.Unsaved };
         }
 

@@ -95,6 +95,11 @@ internal abstract class TrainerWorker : IDisposable
     public abstract (TrainerMessage.Evaluated Result, float[] Answers) Evaluate(
         TrainerMessage.Evaluate asked, ReadOnlySpan<float> model);
 
+    /// <summary>Tells a program that hosts the trainer why a finished task does not count.</summary>
+    public virtual void Reject(int site, string reason)
+    {
+    }
+
     /// <summary>Reports the end of the run, and waits for the trainer's remaining work.</summary>
     /// <exception cref="TrainerException">The trainer fails, or exceeds its time or memory limit.</exception>
     public virtual void Finish()
