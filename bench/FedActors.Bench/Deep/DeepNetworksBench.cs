@@ -37,6 +37,7 @@ internal sealed class DeepNetworksBench(BenchReport report, DeepSelection select
         Networks[0],
         new("digits", images => NewNetworks.CreateDigits(images!.Draw), Digits),
         new("motifs", _ => NewNetworks.CreateMotifs()),
+        new("perceptron", images => NewNetworks.CreatePerceptron(images!.Draw), Fashion),
     ];
 
     private static readonly string[] LostData = ["sites-departed", "model-predates-join"];

@@ -5,7 +5,7 @@ using Layer = TorchSharp.torch.nn.Module<TorchSharp.torch.Tensor, TorchSharp.tor
 
 namespace FedActors.Bench.Deep;
 
-/// <summary>Two classifiers on which no rule was chosen. plain_fedavg.py has the same layers in PyTorch.</summary>
+/// <summary>Classifiers that were written after the rules for their optimiser. plain_fedavg.py has the same layers in PyTorch.</summary>
 internal static class NewNetworks
 {
     private const int Tokens = 8, Length = 14, MotifLength = 4, MotifClasses = 8;
@@ -25,6 +25,9 @@ internal static class NewNetworks
     public static DeepTask CreateDigits(Func<DeepData, DeepExample> drawImage) =>
         new DatasetTask<DigitCnn, DigitLoop>("digits", DeepMeasure.Accuracy, drawImage);
 
+    public static DeepTask CreatePerceptron(Func<DeepData, DeepExample> drawImage) =>
+        new DatasetTask<Perceptron, PerceptronLoop>("perceptron", DeepMeasure.Accuracy, drawImage);
+
     private static int[] DrawOrder(Random random)
     {
         int[] order = [.. Enumerable.Range(0, MotifLength)];
@@ -42,6 +45,22 @@ internal static class NewNetworks
     private sealed class DigitLoop : DeepLoop<DigitCnn>;
 
     private sealed class MotifLoop : DeepLoop<MotifCnn>;
+
+    private sealed class PerceptronLoop : DeepLoop<Perceptron>;
+
+    /// <summary>Its loop has its own rate for SGD.</summary>
+    private sealed class Perceptron : DeepNetwork
+    {
+        private readonly Layer _layers = Sequential(
+            Linear(SmallResNet.Side * SmallResNet.Side, 48), ReLU(), Linear(48, 32), ReLU(), Linear(32, SmallResNet.Classes));
+
+        public Perceptron()
+            : base(nameof(Perceptron)) => RegisterComponents();
+
+        public override Tensor forward(Tensor input) => _layers.call(input);
+
+        public override optim.Optimizer CreateOptimizer(double rate) => optim.SGD(parameters(), 0.01, momentum: 0.9);
+    }
 
     /// <summary>A convolutional network without normalisation.</summary>
     private sealed class DigitCnn : DeepNetwork

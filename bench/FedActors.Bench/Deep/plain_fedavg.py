@@ -97,9 +97,14 @@ class MotifCnn(nn.Module):
         return self.layers(self.tokens(rows.long()).transpose(1, 2))
 
 
+def create_perceptron() -> nn.Module:
+    return nn.Sequential(nn.Linear(196, 48), nn.ReLU(), nn.Linear(48, 32), nn.ReLU(), nn.Linear(32, 10))
+
+
 NETWORKS = {
     **{"resnet": ResNet, "unet": UNet, "lstm": Lstm, "signals": create_signal_cnn, "frozen": create_frozen_base},
     **{"mobilenet": create_mobile_net, "transformer": Transformer, "digits": create_digit_cnn, "motifs": MotifCnn},
+    "perceptron": create_perceptron,
 }
 
 
@@ -124,14 +129,21 @@ def read_sites(file: Path, plan: dict[str, Any]) -> list[tuple[Tensor, Tensor]]:
     return [(rows[:, : plan["inputs"]], rows[:, plan["inputs"] :].long().squeeze(1)) for rows in sites]
 
 
+def create_optimiser(network: nn.Module, plan: dict[str, Any]) -> torch.optim.Optimizer:
+    trained = [each for each in network.parameters() if each.requires_grad]
+    if plan["network"] == "perceptron":
+        return torch.optim.SGD(trained, 0.01, momentum=0.9)
+    return torch.optim.Adam(trained, plan["rate"], fused=True)
+
+
 def train_site(network: nn.Module, inputs: Tensor, targets: Tensor, steps: int, plan: dict[str, Any]) -> dict[str, Tensor]:
     local = copy.deepcopy(network)
-    adam = torch.optim.Adam([each for each in local.parameters() if each.requires_grad], plan["rate"], fused=True)
+    optimiser = create_optimiser(local, plan)
     epochs = 1 + steps * plan["batch"] // len(inputs)
     for rows in torch.cat([torch.randperm(len(inputs)) for _ in range(epochs)]).split(plan["batch"])[:steps]:
-        adam.zero_grad()
+        optimiser.zero_grad()
         torch.autograd.backward(compute_loss(plan["measure"], local(inputs[rows]), targets[rows]))
-        adam.step()
+        optimiser.step()
     return local.state_dict()
 
 

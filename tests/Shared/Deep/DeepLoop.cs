@@ -3,19 +3,19 @@ using static TorchSharp.torch;
 
 namespace Shared.Deep;
 
-/// <summary>The manual's loop with Adam. It also reports its work, so that a peer can do as much.</summary>
+/// <summary>The manual's loop with the network's optimiser. It also reports its work, so that a peer can do as much.</summary>
 internal abstract class DeepLoop<TNetwork> : TorchTrainer<TNetwork>
     where TNetwork : DeepNetwork
 {
     public override void Train(TNetwork module, SiteTask task)
     {
-        using optim.Optimizer adam = module.CreateOptimizer(task.LearningRate);
+        using optim.Optimizer optimiser = module.CreateOptimizer(task.LearningRate);
         int steps = 0;
         foreach (Dictionary<string, Tensor> batch in task.Batches())
         {
-            adam.zero_grad();
+            optimiser.zero_grad();
             task.Backward(module.ComputeLoss(module.call(batch["data"]), batch["label"]));
-            adam.step();
+            optimiser.step();
             steps++;
         }
 

@@ -10,7 +10,8 @@ internal abstract class DeepNetwork(string name) : Layer(name)
 {
     public virtual Tensor ComputeLoss(Tensor outputs, Tensor targets) => functional.cross_entropy(outputs, targets);
 
-    public optim.Optimizer CreateOptimizer(double rate) => optim.Adam(parameters().Where(each => each.requires_grad), rate);
+    public virtual optim.Optimizer CreateOptimizer(double rate) =>
+        optim.Adam(parameters().Where(each => each.requires_grad), rate);
 
     protected static Layer Convolve(int inputs, int outputs, int stride = 1) =>
         Sequential(Conv2d(inputs, outputs, 3, stride, padding: 1, bias: false), BatchNorm2d(outputs));
