@@ -15,12 +15,15 @@ class GradientRecord:
     def __init__(self, model: TorchModel) -> None:
         self._torch, self._model = model.torch, model
         self._sums: dict[Any, tuple[Any, Any, Any]] = {}
+        self._stepped: dict[Any, int] = {}
 
     def add_gradients(self, optimizer: Any) -> None:
         """Call it before each step, when the script has unscaled and clipped the gradients."""
+        stepped = [each for group in optimizer.param_groups for each in group["params"] if each.grad is not None]
+        self._stepped.update((weights, weights.numel()) for weights in stepped)
         if isinstance(optimizer, self._torch.optim.SGD):
             return
-        for weights in (each for group in optimizer.param_groups for each in group["params"] if each.grad is not None):
+        for weights in stepped:
             gradient = weights.grad.detach()
             gradient = (gradient.to_dense() if gradient.is_sparse else gradient).float()
             if weights not in self._sums:
@@ -29,14 +32,20 @@ class GradientRecord:
             total.add_(gradient)
             squares.addcmul_(gradient, gradient)
 
-    def reweight(self) -> None:
-        """Changes the parameters that are sent, if they have followed the normalised gradients rather than the plain ones."""
+    def reweight(self) -> bool:
+        """Changes the parameters that are sent, if they have followed the normalised gradients rather than the plain ones.
+
+        Returns whether most of the trained weights have.
+        """
+        adapted = 0
         for weights in (tensor for _, tensor in self._model.tensors if tensor in self._sums):
             received, total, squares = (each.to(weights.device).float() for each in self._sums.pop(weights))
             descent, sizes = received - weights.detach().float(), squares.sqrt()
             if _project(descent, total / (sizes + EPSILON)) > _project(descent, total):
                 usual = squares[squares > 0].mean().sqrt()
                 weights.detach().copy_(received - descent * (sizes / usual).clamp(max=FACTOR_MAX))
+                adapted += weights.numel()
+        return 2 * adapted > sum(self._stepped.values())
 
 
 def _project(vector: Any, direction: Any) -> float:

@@ -225,8 +225,7 @@ class Task:
                 "optimizer. Report it with task.count(examples, steps=n)"
             )
         check_settings(options, self._read, training.used, steps, self._passes, self._data)
-        if training.record is not None:
-            training.record.reweight()
+        is_adaptive = training.record is not None and training.record.reweight()
         numbers = training.mean_gradient(self._batches, self._rows_seen) if options["gradient_only"] else self._model.save()
         if self._batches and self._start is not None and not options["gradient_only"]:
             if self._start == checksums(tensor for _, tensor in self._model.tensors):
@@ -238,4 +237,5 @@ class Task:
         reports = self._reports.answer(weight / session.rank_count)
         loops = {"late_batches": self._late_batches, "ignores_held_out": not self._batches, "largest_batch": self._largest_batch}
         loops["ignores_batch_size"] = not self._batches and "batch_size" not in self._read
+        loops["is_adaptive"] = is_adaptive
         return {"examples": weight, "steps": steps or 1, "loss": loss, **self._stopped, **loops, **reports}, numbers

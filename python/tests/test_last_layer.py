@@ -10,6 +10,7 @@ from built_program import InFolder, command, needs, needs_program
 from test_task import HAS_TORCH
 
 from fedactors import _layer_inputs
+from fedactors._reweighting import GradientRecord
 from fedactors._safetensors import TensorFile
 from fedactors.models import TorchModel
 
@@ -64,6 +65,23 @@ class LayerInputTests(unittest.TestCase):
     def test_a_layer_that_gets_sequences_gives_none(self):
         self.rows = self.rows[:, None]
         self.assertEqual(0, len(self.collect("2.weight")))
+
+
+@needs("torch")
+class OptimiserTests(unittest.TestCase):
+    def test_only_an_optimiser_that_normalises_most_gradients_is_adaptive(self):
+        adam, sgd = torch.optim.Adam, torch.optim.SGD
+        for large, small in [(adam, adam), (adam, sgd), (sgd, adam), (sgd, sgd)]:
+            with self.subTest(large=large.__name__, small=small.__name__):
+                torch.manual_seed(1)
+                model = torch.nn.Sequential(torch.nn.Linear(30, 8), torch.nn.Tanh(), torch.nn.Linear(8, 2))
+                record = GradientRecord(TorchModel(model))
+                model(torch.randn(10, 30)).square().mean().backward()
+                for optimiser in large(model[0].parameters(), lr=0.01), small(model[2].parameters(), lr=0.01):
+                    record.add_gradients(optimiser)
+                    optimiser.step()
+
+                self.assertEqual(large is adam, record.reweight())
 
 
 @needs("torch")

@@ -3,6 +3,7 @@ using FedActors.Configuration.Options;
 using FedActors.Configuration.Tabular;
 using FedActors.Core.Edges;
 using FedActors.Core.Findings;
+using FedActors.Core.Identity;
 using FedActors.Core.Metrics;
 using FedActors.Core.Rounds;
 using FedActors.Core.Selection;
@@ -10,6 +11,7 @@ using FedActors.Federation.SiteEvaluation;
 using FedActors.Federation.InProcess;
 using FedActors.Federation.Tasks;
 using FedActors.Hocon;
+using FedActors.Network.Client;
 using FedActors.Network.Identity;
 using FedActors.Reports.Summaries;
 using FedActors.Storage;
@@ -132,6 +134,14 @@ internal sealed class Cluster : IDisposable
 
     /// <summary>Revokes a certificate and gives the seed nodes the new list.</summary>
     public void Revoke(string name) => _federation.Revoke(name);
+
+    /// <summary>Asks the first seed node for a blob with the first site's kit, and returns the HTTP status.</summary>
+    public int DownloadAsSite(Sha256Digest blob)
+    {
+        using var transport = new PeerTransport(new SiteCredentials(SiteKit.Load(KitOf("node-0"))));
+        return new SeedClient(transport, [Address(1)]).PassOnAsync(HttpMethod.Get, $"/v1/blobs/{blob}", null)
+            .GetAwaiter().GetResult().Status;
+    }
 
     /// <summary>Opens the store for inspection.</summary>
     public FederationStore OpenStore(bool isReadOnly = true) =>

@@ -37,8 +37,8 @@ public sealed partial class ExitTests
             + "MasksMetrics MemoryBytes OtherVersions PermitsChangedSites PermitsOwnSums RefusesChangedSites "
             + "SendsClassSums Trainers UploadBytesPerSecond UploadsMin",
         [typeof(UpdateNote)] =
-            "Body Check Examples GlobalAccuracy GlobalLoss HasMetricProblem HoldsSums InputTag Limit Metrics Region "
-            + "Score Seal Steps TrainLoss WithinClip",
+            "Body Check Examples GlobalAccuracy GlobalLoss HasMetricProblem HoldsSums InputTag IsAdaptive Limit Metrics "
+            + "Region Score Seal Steps TrainLoss WithinClip",
         [typeof(FedActors.Core.Payloads.UpdateCheck)] = "IsFaulty IsUnbounded Size",
         [typeof(FedActors.Core.Payloads.MemoryLimit)] = "BatchMax IsStated Layers",
         [typeof(NamedMetric)] = "Count IsOfTraining Kind Name Total",

@@ -1,5 +1,7 @@
+using FedActors.Core.Rounds;
 using FedActors.Federation.Programs;
 using FedActors.Federation.Tests.Tasks;
+using FedActors.Storage;
 using Sdcb.SimdCodecs.Png;
 
 namespace FedActors.EndToEnd.Tests;
@@ -47,7 +49,7 @@ public sealed class PictureClusterTests
             name = animals, model.kind = cnn, training.automatic = true, data.source = declared
             run { rounds = 40, cohort = all, uploads-min = 2, members-min = 2, deadline = 120 s }
             """);
-        string directory = Path.GetDirectoryName(cluster.RunFile)!, kit = cluster.Operator(), model = $"{cluster.RunFile}.model";
+        string directory = Path.GetDirectoryName(cluster.RunFile)!, kit = cluster.Operator();
         Site seed = cluster.Seed();
         cluster.Node(0, [.. Data(directory, 0, "cat", "dog"), Cluster.Paced]);
         cluster.Node(1, Data(directory, 1, "cat", "dog"));
@@ -58,12 +60,31 @@ public sealed class PictureClusterTests
         OperatorCommand.Run("resume", "--kit", kit);
         seed.Until("run-ended");
 
-        Data(directory, 9, "bird");
-        OperatorCommand.Run("model", "export", "--run", "animals", "--to", model, "--kit", kit);
-        OperatorCommand.Run("predict", "--model", model, "--data", Path.Combine(directory, "pictures-9"), "--to", $"{model}.csv");
-        string[] answers = File.ReadAllLines($"{model}.csv");
-        int column = Array.IndexOf(answers[0].Split(','), "prediction");
-        Assert.Equal(Enumerable.Repeat("bird", Pictures), answers[1..].Select(line => line.Split(',')[column]));
+        AssertFinds(cluster, kit, "bird");
+    }
+
+    [Fact]
+    public void A_built_in_network_learns_each_sites_only_class_from_sums_that_no_site_can_download()
+    {
+        RequireTrainers();
+        using var cluster = new Cluster("""
+            name = animals, model.kind = cnn, training.automatic = true, data.source = declared
+            run { rounds = 4, cohort = all, uploads-min = 3, members-min = 3, deadline = 120 s }
+            """);
+        string directory = Path.GetDirectoryName(cluster.RunFile)!, kit = cluster.Operator();
+        Site seed = cluster.Seed();
+        foreach ((int site, string animal) in Animals.Index())
+        {
+            cluster.Node(site, [.. Data(directory, site, animal), "node.policy.permissions=[own-sums]"]);
+        }
+
+        seed.Until("run-ended");
+
+        AssertFinds(cluster, kit, Animals);
+        using FederationStore store = cluster.OpenStore();
+        RoundRecord last = store.LastEntry("animals")!.Open(store.Name);
+        Assert.Equal(200, cluster.DownloadAsSite(last.Best!.Model));
+        Assert.Equal(403, cluster.DownloadAsSite(last.Control!.LastLayer!.Last!.Series.Sums!.Value));
     }
 
     [Fact]
@@ -78,6 +99,18 @@ public sealed class PictureClusterTests
         string said = seed.Await("columns", line => line.TryGetProperty("reason", out _)).Sentence;
         Assert.Contains("node-0 has images of 3 x 8 x 8", said, StringComparison.Ordinal);
         Assert.Contains("Use the same data.pictures.size", said, StringComparison.Ordinal);
+    }
+
+    private static void AssertFinds(Cluster cluster, string kit, params string[] animals)
+    {
+        string directory = Path.GetDirectoryName(cluster.RunFile)!, model = $"{cluster.RunFile}.model";
+        Data(directory, 9, animals);
+        OperatorCommand.Run("model", "export", "--run", "animals", "--to", model, "--kit", kit);
+        OperatorCommand.Run("predict", "--model", model, "--data", Path.Combine(directory, "pictures-9"), "--to", $"{model}.csv");
+        string[] answers = File.ReadAllLines($"{model}.csv");
+        int column = Array.IndexOf(answers[0].Split(','), "prediction");
+        Assert.Equal(
+            animals.SelectMany(animal => Enumerable.Repeat(animal, Pictures)), answers[1..].Select(line => line.Split(',')[column]));
     }
 
     /// <summary>Writes a folder of images for each class. Each class has a different colour.</summary>

@@ -2,10 +2,7 @@ using System.Diagnostics;
 using System.Text.Json;
 using System.Text.RegularExpressions;
 using Contracts.Postgres;
-using FedActors.Core.Identity;
 using FedActors.Federation.Tests.Tasks;
-using FedActors.Network.Client;
-using FedActors.Network.Identity;
 using FedActors.Sites.Records;
 using FedActors.Storage;
 using FedActors.Storage.Audit;
@@ -92,7 +89,7 @@ public sealed class TreeClusterTests
         using FederationStore store = cluster.OpenStore();
         Assert.All(
             [store.LastEntry("loans")!.Open(store.Name).NextModel, store.Runs.Find("loans")!.StartingWeights!.Value],
-            blob => Assert.Equal(403, StatusOfDownload(cluster, blob)));
+            blob => Assert.Equal(403, cluster.DownloadAsSite(blob)));
 
         OperatorCommand.Ask([.. start, "--set", "name=open", "--set", "aggregation.encryption=none"]);
         cluster.Log.Until("a refusal",
@@ -112,13 +109,6 @@ public sealed class TreeClusterTests
             ["-c", Script, exported, table]) { RedirectStandardOutput = true };
         using Process python = Process.Start(start)!;
         return [.. JsonElement.Parse(python.StandardOutput.ReadToEnd()).EnumerateArray().Select(value => value.GetDouble())];
-    }
-
-    private static int StatusOfDownload(Cluster cluster, Sha256Digest blob)
-    {
-        using var transport = new PeerTransport(new SiteCredentials(SiteKit.Load(cluster.KitOf("node-0"))));
-        return new SeedClient(transport, [cluster.Address(1)]).PassOnAsync(HttpMethod.Get, $"/v1/blobs/{blob}", null)
-            .GetAwaiter().GetResult().Status;
     }
 
     private static string PathOf(Cluster cluster, string file) => Path.Combine(Path.GetDirectoryName(cluster.RunFile)!, file);

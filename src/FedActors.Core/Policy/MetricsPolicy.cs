@@ -67,6 +67,7 @@ public sealed record MetricsPolicy
         Region = note.Region,
         Check = note.Check,
         HoldsSums = note.HoldsSums,
+        IsAdaptive = note.IsAdaptive && Allows(SiteMetrics.Steps),
         Limit = Release(note.Limit),
         Metrics = Release(note.Metrics, secrets),
         HasMetricProblem = note.HasMetricProblem && Allows(SiteMetrics.NamedMetrics),

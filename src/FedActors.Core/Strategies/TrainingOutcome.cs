@@ -25,6 +25,9 @@ public abstract record TrainingOutcome
         /// <summary>Whether the update holds the class sums that the task has asked for.</summary>
         internal bool HasSums { get; init; }
 
+        /// <inheritdoc cref="UpdateNote.IsAdaptive"/>
+        internal bool IsAdaptive { get; init; }
+
         /// <summary>A fall-back that the trainer took, for the site's own log; null if it took none.</summary>
         internal string? Notice { get; init; }
 

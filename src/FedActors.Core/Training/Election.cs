@@ -57,7 +57,9 @@ internal sealed class Election(AutomaticTraining may, TrainingControl control, i
             };
         }
 
-        finalist = StandIns.Add(finalist, model, evidence);
+        // Another last layer can change the loss by any factor, whatever the recent steps have done.
+        bool swapsLayer = model.IsFitted || control.LastLayer?.OnlyValidatesIn(model.Round) == true;
+        finalist = StandIns.Add(finalist, model, swapsLayer ? evidence with { Swing = double.PositiveInfinity } : evidence);
 
         // In the first rounds and after a join, the loss swings although the network does not overfit.
         bool isSteady = !may.IsLinear && round > StepKind.PatienceMin && !control.HasRecentJoin(round);

@@ -71,7 +71,7 @@ internal sealed class FinalistRecall(RunOptions options, Func<int, bool> permits
 
     /// <summary>Whether the last fit has replaced the best model's layer by a worse one.</summary>
     private static bool HasBeatenFit(TrainingControl control, Finalist best, int round) =>
-        control.LastLayer is { Failures: > 0, Last: { } fit } && round == fit.Round + 2
+        control.LastLayer is { Failures: > 0, Last: { Trained: null } fit } && round == fit.Round + 2
         && best.Round >= fit.Series.Began - 1 && best.Round < fit.Round;
 
     /// <summary>Whether the model is from before a site came, and the others have not found a later one better.</summary>
@@ -84,8 +84,9 @@ internal sealed class FinalistRecall(RunOptions options, Func<int, bool> permits
         bool hasReason = best.Round < control.ArrivedAt - 1 || MeasureLead(best, latest) > 0;
         bool isDue = control.HasRecentJoin(round) && best.Round < control.JoinedAt && hasReason;
 
-        // A new fit takes the newcomer in without discarding any training.
-        bool canFitAgain = control.LastLayer is { Last: not null, LacksConsent: false };
+        // A new fit takes the newcomer in, unless the sites distil an absent class instead.
+        bool distils = options.Automatic!.Distils && control.Protection?.Classes is not null;
+        bool canFitAgain = control.LastLayer is { Last: not null, LacksConsent: false } && !distils;
         return isUnseen && isDue && !canFitAgain && !MayLeadByOvershoot(control, best, round)
             && !IsOvertaken(control, best, latest);
     }
@@ -110,7 +111,8 @@ internal sealed class FinalistRecall(RunOptions options, Func<int, bool> permits
         bool ownsCourse = options is { Automatic.ChoosesOptimizer: true, Goal: null, Rule: null }
             && control is { TakesConvexSteps: false, AnnealsAfter: null, Handovers: null };
         bool canMakeUpRounds = options.RoundsMax - round > round - best.Round;
-        return ownsCourse && canMakeUpRounds && best.RecalledIn != round - 1;
+        bool canTrainOn = !best.IsFitted || control.TrainsOnFits;
+        return ownsCourse && canMakeUpRounds && canTrainOn && best.RecalledIn != round - 1;
     }
 
     /// <summary>A user's network soon overtakes a model from just before the join, unless it really overfits.</summary>

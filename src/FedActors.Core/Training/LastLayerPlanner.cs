@@ -9,7 +9,7 @@ internal sealed class LastLayerPlanner(RunOptions options, Func<ClientId, Capabi
 {
     private const int FirstRound = 2, SeriesRoundsMax = 4, FailuresMax = 6;
 
-    // Fits are this many rounds apart, or this share of the rounds so far. Each failure doubles the distance.
+    // A fit takes one of this many rounds, or this share of the rounds so far. Each failure doubles the distance.
     private const int IntervalMin = 5;
     private const double IntervalShare = 1.0 / 8;
 
@@ -31,6 +31,11 @@ internal sealed class LastLayerPlanner(RunOptions options, Func<ClientId, Capabi
     /// <param name="areSumsNeeded">Whether training alone would not teach the model every site's rows.</param>
     public TrainingControl Plan(TrainingControl control, RoundPlan plan, bool asksAll, bool areSumsNeeded)
     {
+        if (control.LastLayer?.OnlyValidatesIn(plan.Round.Value) == true)
+        {
+            return control;
+        }
+
         if (!IsAllowed || !asksAll || (!areSumsNeeded && control.LastLayer is null))
         {
             return control with { LastLayer = control.LastLayer is { } idle ? idle with { Series = null } : null };
@@ -50,7 +55,8 @@ internal sealed class LastLayerPlanner(RunOptions options, Func<ClientId, Capabi
         int round = plan.Round.Value;
         IEnumerable<int> listed = sites.SelectMany(site => site!.Classes ?? []);
         int[] held = [.. listed.Where(label => label is >= 0 and < Capabilities.ClassesMax).Distinct()];
-        bool hasNewcomer = control.ArrivedAt > Math.Max(fitting.SummedIn, control.Return?.Round ?? 0);
+        int summed = fitting.OnlyValidatesIn(fitting.SummedIn) ? fitting.SummedIn - 1 : fitting.SummedIn;
+        bool hasNewcomer = control.ArrivedAt > Math.Max(summed, control.Return?.Round ?? 0);
         if (hasNewcomer && ChooseReturn(control, fitting, held, round) is { } back)
         {
             return control with { LastLayer = fitting with { Series = null }, Return = back };
@@ -62,7 +68,7 @@ internal sealed class LastLayerPlanner(RunOptions options, Func<ClientId, Capabi
         return control with { LastLayer = fitting with { Series = hasLayer ? series : null } };
     }
 
-    /// <summary>Returns the round's task, which trains unless a series is running.</summary>
+    /// <summary>Returns the round's task, which trains unless a series is running or a fit awaits its validation.</summary>
     public LocalTraining Ask(TrainingControl control, int round, LocalTraining local)
     {
         if (control.LastLayer is not { } fitting)
@@ -71,13 +77,14 @@ internal sealed class LastLayerPlanner(RunOptions options, Func<ClientId, Capabi
         }
 
         AutomaticTask usual = local.Automatic!;
-        if (fitting.Series is not { } series)
+        bool onlyValidates = fitting.OnlyValidatesIn(round);
+        if ((onlyValidates ? fitting.Last!.Series : fitting.Series) is not { } series)
         {
             bool repeats = options.HidesUpdates && fitting.SummedIn == round - 1 && fitting.Last?.Round != round - 1;
             return local with { Automatic = usual with { RepeatsModel = repeats } };
         }
 
-        var sums = new ClassSumsTask(FindLayer(fitting, series)!.Weights.Name, fitting.Scale);
+        var sums = new ClassSumsTask(FindLayer(fitting, series)!.Weights.Name, fitting.Scale) { OnlyValidates = onlyValidates };
         return local with
         {
             StepsMax = 0, Epochs = 1, Compression = UpdateCompression.None,
@@ -89,30 +96,37 @@ internal sealed class LastLayerPlanner(RunOptions options, Func<ClientId, Capabi
         };
     }
 
-    /// <summary>Notes what a closed round's sums have led to.</summary>
+    /// <summary>Notes what a closed round has shown of the sites' optimiser, or what its sums have led to.</summary>
     public TrainingControl Record(TrainingControl control, RoundPlan plan, CloseResult result)
     {
-        if (result.Sums is not { } outcome || control.LastLayer is not { Series: { } series } fitting)
+        if (!plan.AsksForSums)
         {
-            return control;
+            return control with { TrainsOnFits = 2 * plan.Notes.Count(note => note.IsAdaptive) > plan.Notes.Count };
         }
 
         int round = plan.Round.Value;
-        fitting = fitting with { SummedIn = round };
+        LayerFitting fitting = control.LastLayer! with { SummedIn = round };
+        if (result.Sums is not { } outcome || fitting.Series is not { } series)
+        {
+            return control with { LastLayer = fitting };
+        }
+
+        Sha256Digest? trained = control.TrainsOnFits ? null : plan.Model;
         bool hasTime = round + 1 - series.Began < SeriesRoundsMax, awaitsSite = plan.Counted.Count < plan.Slots.Count;
         return control with
         {
             LastLayer = outcome switch
             {
-                SumsOutcome.Fitted fitted => Schedule(fitting, round) with
+                SumsOutcome.Fitted fitted => Schedule(control, fitting, round) with
                 {
-                    Last = new LayerFit(series with { Sums = fitted.Sums }, round, result.NextModel), Scale = fitted.Scale,
+                    Last = new LayerFit(series with { Sums = fitted.Sums }, round, result.NextModel, trained),
+                    Scale = fitted.Scale,
                 },
                 SumsOutcome.Empty when fitting.Last is null => fitting with { Rejected = fitting.Rejected + 1 },
                 SumsOutcome.Misscaled misscaled when hasTime => fitting with { Scale = misscaled.Scale },
                 SumsOutcome.Incomplete part when hasTime && awaitsSite =>
                     fitting with { Series = series with { Sums = part.Sums } },
-                _ => Schedule(fitting with { Failures = fitting.Failures + 1 }, round),
+                _ => Schedule(control, fitting with { Failures = fitting.Failures + 1 }, round),
             },
         };
     }
@@ -130,20 +144,26 @@ internal sealed class LastLayerPlanner(RunOptions options, Func<ClientId, Capabi
 
         LayerFitting fitting = control.LastLayer!;
         double negligible = NegligibleShare * (control.History?.First ?? 0);
-        bool hasLost = Election.PoolOn(model, trained) > (StepKind.Overfit * ValidationScore.Pool(trained)) + negligible;
-        LayerFitting judged = Schedule(fitting with { Failures = hasLost ? fitting.Failures + 1 : 0 }, model.Round);
+        (double before, double after) = (ValidationScore.Pool(trained), Election.PoolOn(model, trained));
+
+        // A fit from which nobody trains is worth its rounds only if it wins.
+        double lossMax = control.TrainsOnFits ? (StepKind.Overfit * before) + negligible : before - negligible;
+        int failures = after > lossMax ? fitting.Failures + 1 : 0;
+        LayerFitting judged = Schedule(control, fitting with { Failures = failures }, model.Round);
 
         // The round may itself have asked for a newcomer's sums.
         return control with { LastLayer = judged with { Series = fitting.Series } };
     }
 
-    private LayerFitting Schedule(LayerFitting fitting, int round)
+    private LayerFitting Schedule(TrainingControl control, LayerFitting fitting, int round)
     {
-        double interval = Math.ScaleB(Math.Max(IntervalMin, IntervalShare * round), Math.Min(fitting.Failures, FailuresMax));
+        int roundsOfFit = control.TrainsOnFits ? 1 : 2;
+        double usual = roundsOfFit * Math.Max(IntervalMin, IntervalShare * round);
+        double interval = Math.ScaleB(usual, Math.Min(fitting.Failures, FailuresMax));
         int due = (int)Math.Min(int.MaxValue, round + interval);
 
         // A fit that has helped is repeated on the last features, if any training lies between.
-        bool endsWithFit = fitting.Failures == 0 && round + 1 < LastChance;
+        bool endsWithFit = fitting.Failures == 0 && round + roundsOfFit < LastChance;
         return fitting with { Series = null, Due = endsWithFit ? Math.Min(due, LastChance) : due };
     }
 
@@ -170,19 +190,24 @@ internal sealed class LastLayerPlanner(RunOptions options, Func<ClientId, Capabi
 
     /// <summary>
     /// An absent site's sums are valid only for the features on which they were measured. A newcomer's classes therefore join
-    /// them in the last fitted model.
+    /// them on the features of the last fit, unless the sites can distil the absent classes.
     /// </summary>
     private ModelReturn? ChooseReturn(TrainingControl control, LayerFitting fitting, int[] held, int round)
     {
-        if (fitting.Last is not { } fit || round >= LastChance)
+        if (fitting.Last is not { } fit || options.Automatic!.Distils || round >= LastChance)
         {
             return null;
         }
 
         int[] absent = [.. (control.Classes ?? []).Except(held)];
-        return held.Except(fit.Series.Classes).Any() && absent is not [] && !absent.Except(fit.Series.Classes).Any()
-            ? new ModelReturn(round, fit.Round, fit.Model, ReturnCause.AbsentClasses)
-            : null;
+        if (!held.Except(fit.Series.Classes).Any() || absent is [] || absent.Except(fit.Series.Classes).Any())
+        {
+            return null;
+        }
+
+        return fit.Trained is { } trained
+            ? new ModelReturn(round, fit.Round - 1, trained, ReturnCause.AbsentClasses)
+            : new ModelReturn(round, fit.Round, fit.Model, ReturnCause.AbsentClasses);
     }
 
     private LinearLayer? FindLayer(LayerFitting fitting, SumSeries series) =>

@@ -2,8 +2,8 @@ using System.Numerics.Tensors;
 
 namespace FedActors.Core.Training;
 
-/// <summary>Closes a round that has asked for class sums. Only the last layer changes.</summary>
-/// <param name="load">Returns stored sums.</param>
+/// <summary>Closes a round that has asked for class sums, or has only validated their fit. Only the last layer changes.</summary>
+/// <param name="load">Returns a stored model or stored sums.</param>
 /// <param name="store">Stores sums like a model, and returns their digest.</param>
 internal sealed class LastLayerStep(
     RoundPlan plan, ModelShape shape, Func<Sha256Digest, ModelVector> load, Func<ModelVector, Sha256Digest> store)
@@ -19,9 +19,18 @@ internal sealed class LastLayerStep(
 
     /// <param name="next">On entry, the round's model.</param>
     /// <param name="own">The server's vectors.</param>
-    public SumsOutcome Take(IClosedSum sum, Span<float> next, Span<float> own)
+    /// <returns>Null if the round has only validated a fit.</returns>
+    public SumsOutcome? Take(IClosedSum sum, Span<float> next, Span<float> own)
     {
-        SumsOutcome outcome = Fit(sum, next, own);
+        SumsOutcome? outcome = null;
+        if (_task.OnlyValidates)
+        {
+            load(plan.Control!.LastLayer!.Last!.Trained!.Value).Values.CopyTo(next);
+        }
+        else
+        {
+            outcome = Fit(sum, next, own);
+        }
 
         // A site unmasks only two sums for one model, so every round must lead to a new one. The same change of all biases
         // leaves the probabilities as they are.
@@ -60,7 +69,11 @@ internal sealed class LastLayerStep(
         }
 
         Discriminant.Fit(moments, Layout, plan.Local.ClassWeights, next);
-        ForgetCourse(Layout.Layer, own);
+        if (plan.Control.TrainsOnFits)
+        {
+            ForgetCourse(Layout.Layer, own);
+        }
+
         return new SumsOutcome.Fitted(Store(moments), scale);
     }
 

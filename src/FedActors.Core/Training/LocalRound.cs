@@ -94,6 +94,7 @@ internal static class LocalRound
         {
             Metrics = hidesScores ? null : (tested?.Metrics).Tested().Concat(guard.Filter(trained.Metrics ?? [])).OrNull(),
             HoldsSums = holdsSums,
+            IsAdaptive = trained.IsAdaptive,
             Check = guard.Describe(update, isFaulty),
             Limit = trained.Limit,
             HasMetricProblem = tested?.Problem is not null || trained.HasMetricProblem,

@@ -185,7 +185,7 @@ internal sealed class TrainingAggregation : IAggregation
     {
         model.Values.CopyTo(next.Values);
         var step = new LastLayerStep(plan, model.Shape, sums => Load(sums, plan.Round.Value - 1), _ports.Models.Put);
-        SumsOutcome outcome = step.Take(sum, next.Values, own);
+        SumsOutcome? outcome = step.Take(sum, next.Values, own);
         return new ServerStep(Math.Sqrt(Reductions.ChangeSquared(model.Values, next.Values)), Sums: outcome);
     }
 

@@ -48,7 +48,8 @@ internal sealed class TrainingController
         IReadOnlyList<int>?[] classes = ListClasses(plan);
         bool areSumsNeeded = AreClassesUnlike(control, classes) || plan.Slots.Any(slot => CannotTrain(slot.Client));
         control = _lastLayer.Plan(control, plan, _attendance.AsksAll(control), areSumsNeeded);
-        bool isTaken = control.LastLayer?.Series is not null || control.Return?.Round == plan.Round.Value;
+        bool isTaken = control.LastLayer?.Series is not null || control.LastLayer?.OnlyValidatesIn(plan.Round.Value) == true
+            || control.Return?.Round == plan.Round.Value;
         control = _attendance.AsksAll(control) && !isTaken ? _recall.Plan(control, plan) : control;
         control = OwnTasks.Plan(_options, CompareClasses(control, classes), classes);
         bool acceptsEpochs = !plan.Slots.Any(slot => _capabilitiesOf(slot.Client) is { HasApprovedEpochs: true });
@@ -138,6 +139,11 @@ internal sealed class TrainingController
         (TrainingControl control, ValidationSum[] parts) = result.HasStatistics
             ? _statistics.Record(state.Control, plan, reported, AreClassesUnlike(state.Control, ListClasses(plan)))
             : (state.Control, reported.Averaged);
+        if (plan.Local.Automatic is { Sums.OnlyValidates: true })
+        {
+            return ValidateFit(state with { Control = control }, plan, parts);
+        }
+
         ValidationSum sum = ValidationPool.Add(control, parts, plan.Slots.Count, out bool isComplete);
 
         // Near the end, the remaining rounds must still get a chance to give the best model.
@@ -163,6 +169,26 @@ internal sealed class TrainingController
         }
 
         return sum.Sites.Count == 0 ? ContinueWithoutLoss(state, round) : FollowLoss(state, sum, round, result.Dimension);
+    }
+
+    /// <summary>A fit from which nobody trains is a candidate, but no point on the curve that steers the training.</summary>
+    private State ValidateFit(State state, RoundPlan plan, ValidationSum[] parts)
+    {
+        int round = plan.Round.Value;
+        ValidationSum sum = ValidationPool.Add(state.Control with { Pending = null }, parts, plan.Slots.Count, out bool isComplete);
+        ValidationScore[] scores = ValidationPool.ListScores(state.Control, parts, isComplete ? sum : null, asksAll: true);
+        if (scores is [])
+        {
+            return state;
+        }
+
+        state = Elect(state, plan, scores);
+        bool hasWon = state.Control.Evidence!.WinnerRound == round - 1;
+        return state with
+        {
+            Control = hasWon ? state.Control.Improve(round) : state.Control,
+            Metrics = isComplete ? state.Metrics with { ValidationLoss = sum.Loss } : state.Metrics,
+        };
     }
 
     private State Elect(State state, RoundPlan plan, ValidationScore[] scores)

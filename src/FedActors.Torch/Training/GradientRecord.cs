@@ -29,24 +29,29 @@ internal sealed class GradientRecord(NetworkTensors tensors)
     }
 
     /// <summary>Weights each change of an adaptive optimiser by the size of its gradients. Those of SGD already are.</summary>
-    public void Reweight(ReadOnlySpan<float> received, Span<float> trained)
+    /// <returns>Whether most weights have had such an optimiser.</returns>
+    public bool Reweight(ReadOnlySpan<float> received, Span<float> trained)
     {
+        long lead = 0;
         foreach (((Tensor weights, int start), (Tensor sum, Tensor squares)) in tensors.Trained.Zip(_sums))
         {
             using var scope = NewDisposeScope();
             Range place = start..(start + (int)weights.numel());
-            Reweight(received[place], [.. HostMemory.Read(sum)], [.. HostMemory.Read(squares.sqrt())], trained[place]);
+            (float[] sums, float[] sizes) = ([.. HostMemory.Read(sum)], [.. HostMemory.Read(squares.sqrt())]);
+            int moved = sizes.Count(size => size > 0);
+            lead += moved > 0 && Reweight(received[place], sums, sizes, moved, trained[place]) ? moved : -moved;
         }
+
+        return lead > 0;
     }
 
-    private static void Reweight(ReadOnlySpan<float> received, float[] sums, float[] sizes, Span<float> trained)
+    private static bool Reweight(ReadOnlySpan<float> received, float[] sums, float[] sizes, int moved, Span<float> trained)
     {
-        int moved = sizes.Count(size => size > 0);
         var descent = new float[trained.Length];
         TensorPrimitives.Subtract(received, trained, descent);
-        if (moved == 0 || !IsAdaptive(descent, sums, sizes))
+        if (!IsAdaptive(descent, sums, sizes))
         {
-            return;
+            return false;
         }
 
         var usual = (float)Math.Sqrt(sizes.Sum(size => (double)size * size) / moved);
@@ -54,6 +59,8 @@ internal sealed class GradientRecord(NetworkTensors tensors)
         {
             trained[i] = received[i] - (descent[i] * Math.Min(FactorMax, sizes[i] / usual));
         }
+
+        return true;
     }
 
     /// <summary>Whether the weights have followed the normalised gradients more closely than the plain ones.</summary>

@@ -116,12 +116,13 @@ internal sealed class LoopTraining(
                 + "inside it, or list the statistics in training.parameters");
         }
 
-        Gradients?.Reweight(received, result);
+        bool isAdaptive = Gradients?.Reweight(received, result) ?? false;
         turn.StateAfter = _state?.Pack();
         return new TrainerMessage.Trained(Examples.Count, turn.Steps, FindMean(Loss))
         {
             Metrics = ValidMetrics.Where(metric => metric.Name != Loss).OrNull(),
             Problem = MetricProblem,
+            IsAdaptive = isAdaptive,
             LateBatches = _lateBatches,
             LargestBatch = _hasOwnLoader ? LargestBatch : 0,
         };

@@ -164,8 +164,7 @@ internal sealed partial class NetworkTrainer(NetworkSource source, string device
                 Gradients = task.Reweights && mayBeAdaptive ? new(Tensors) : null,
             };
             TrainerMessage.Trained trained = training.Run(result, turn);
-            training.Gradients?.Reweight(model, result);
-            return trained;
+            return trained with { IsAdaptive = training.Gradients?.Reweight(model, result) ?? false };
         }
         catch (Exception error) when (error is not (ShareableException or OperationCanceledException))
         {

@@ -71,6 +71,22 @@ public sealed class LocalRoundTests
             () => Run(new Doubling(new TrainingOutcome.Failed("")), Task, [1], clipNorm: null, cancellation.Token));
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void Only_a_consenting_site_sends_class_sums_or_scores_a_model_again(bool consents)
+    {
+        NamedMetric[] loss = [new(AutomaticTask.LossName, MetricKind.Mean, 15, 30)];
+        var outcome = new TrainingOutcome.Trained(30, 0, null, null) { HasSums = true, Metrics = loss };
+        var site = new LocalCentre(new Doubling(outcome)) { SendsClassSums = consents };
+        LocalUpdate.Ready Answer(AutomaticTask asked) => (LocalUpdate.Ready)LocalRound.Run(
+            site, Task with { Local = new LocalTraining { Automatic = asked } }, new ModelVector(ModelShape.Flat(1), [3]),
+            TestContext.Current.CancellationToken);
+
+        Assert.Equal([consents ? 6 : 0], Answer(new(true, false) { Sums = new("weight", 1) }).Values);
+        Assert.Equal(consents ? loss : null, Answer(new(true, false) { RepeatsModel = true }).Note.Metrics);
+    }
+
     private static LocalUpdate Run(ITrainer trainer, TrainingTask task, float[] model, double? clipNorm, CancellationToken cancellation) =>
         LocalRound.Run(new LocalCentre(trainer) { ClipNorm = clipNorm }, task, new ModelVector(ModelShape.Flat(model.Length), model), cancellation);
 

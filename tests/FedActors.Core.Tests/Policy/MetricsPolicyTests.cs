@@ -45,6 +45,7 @@ public sealed class MetricsPolicyTests
         [nameof(UpdateNote.Region)] = SiteMetrics.All,
         [nameof(UpdateNote.Check)] = SiteMetrics.All,
         [nameof(UpdateNote.HoldsSums)] = SiteMetrics.All,
+        [nameof(UpdateNote.IsAdaptive)] = SiteMetrics.Steps,
         [nameof(UpdateNote.Limit)] = SiteMetrics.Examples | SiteMetrics.Steps,
         [nameof(UpdateNote.Metrics)] = SiteMetrics.NamedMetrics,
         [nameof(UpdateNote.HasMetricProblem)] = SiteMetrics.NamedMetrics,
@@ -71,7 +72,7 @@ public sealed class MetricsPolicyTests
 
         NamedMetric[] named = [new("dice", MetricKind.Mean, 0.5, 1)];
         (note, report) = (note with { Metrics = named, HasMetricProblem = true, Check = new() }, report with { Metrics = named });
-        note = note with { InputTag = [1], Limit = new() { BatchMax = 8 }, HoldsSums = true };
+        note = note with { InputTag = [1], Limit = new() { BatchMax = 8 }, HoldsSums = true, IsAdaptive = true };
 
         AssertDecided(OfNotes, note, policy => policy.Release(note, null));
         AssertDecided(OfReports, report, policy => policy.Release(report, null));

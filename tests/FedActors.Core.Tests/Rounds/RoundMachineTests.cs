@@ -152,6 +152,11 @@ public sealed class RoundMachineTests
     }
 
     [Fact]
+    public void Class_sums_for_an_earlier_leader_are_not_taken_for_an_update() =>
+        new RoundDriver().Begin().Offers(0, Samples.Note("sums", 100) with { HoldsSums = true })
+            .Expect("[slot 0 Refused]", "drop body of 10", "RefusedInvalid 3.2.0 -> 10#1");
+
+    [Fact]
     public void Refused_fold_ends_the_slot_with_the_reason()
     {
         RoundDriver round = new RoundDriver(slots: 1).Begin().Offers(0).Folded(0, AdmissionOutcome.Refused, "element 3 is NaN").ExpectPhase(RoundPhase.Failed);

@@ -16,6 +16,7 @@ public sealed class LastLayerTests : LibraryTest
     private const int Sites = 4, Classes = 8, Inputs = 12, Hidden = 16;
 
     private static readonly Job Train = Job.Train<Loop<Plain>>() with { Rounds = 12 };
+    private static readonly Job Descend = Job.Train<Loop<Descending>>();
 
     public LastLayerTests()
     {
@@ -35,6 +36,39 @@ public sealed class LastLayerTests : LibraryTest
 
         Assert.Equal([2, 7], ListFits(result).Take(2));
         Assert.Equal("site-0: counted in 12, missed 0; whole tasks", $"{result.Sites[0]}");
+        Assert.InRange(FindWorstClass<Plain>(result), 0.85, 1);
+    }
+
+    [Theory]
+    [InlineData("auto", true)]
+    [InlineData("none", true)]
+    [InlineData("auto", false)]
+    public async Task Plain_gradient_descent_never_trains_from_a_fitted_layer(string encryption, bool isSimulated)
+    {
+        Job job = (Descend with { Rounds = 6 }).With("aggregation.encryption", encryption);
+
+        RunResult result = await Create(isSimulated, Draw()).RunAsync(job, Cancellation);
+
+        Assert.Equal([2, 5], ListFits(result));
+        Assert.Equal([1, 4], result.Rounds.Where(round => round.Metrics.ContainsKey("train_steps")).Select(round => round.Number));
+        Assert.Equal(result.Round(2).ValidationLoss!.Value, result.Round(4).ValidationLoss!.Value, tolerance: 1e-3);
+        Assert.All(result.Rounds, round => Assert.Null(round.ReturnedTo));
+        Assert.InRange(FindWorstClass<Plain>(result), 0.85, 1);
+    }
+
+    [Theory]
+    [InlineData(3)]
+    [InlineData(9)]
+    public async Task Under_gradient_descent_a_newcomer_adds_its_classes_to_those_of_a_departed_site(int joins)
+    {
+        Site[] sites =
+        [
+            .. Draw((site, number) => number switch { 0 => site.DropsOut(6), 3 => site.Joins(joins), _ => site }),
+            CreateSite(Sites, [2, 4], 50),
+        ];
+
+        RunResult result = await SimulateAsync(Descend with { Rounds = 20 }, sites);
+
         Assert.InRange(FindWorstClass<Plain>(result), 0.85, 1);
     }
 
@@ -125,12 +159,15 @@ public sealed class LastLayerTests : LibraryTest
     }
 
     [Theory]
-    [InlineData(1)]
-    [InlineData(2)]
-    [InlineData(3)]
-    public async Task Dropouts_cost_no_class_and_rewind_nothing(int seed)
+    [InlineData(1, true)]
+    [InlineData(2, true)]
+    [InlineData(3, true)]
+    [InlineData(1, false)]
+    [InlineData(2, false)]
+    [InlineData(3, false)]
+    public async Task Dropouts_cost_no_class_and_rewind_nothing(int seed, bool isAdaptive)
     {
-        Job job = (Train with { Rounds = 25, Seed = seed })
+        Job job = ((isAdaptive ? Train : Descend) with { Rounds = 25, Seed = seed })
             .With("faults.vanish.probability", 0.3).With("faults.vanish.returns-after", "0s");
 
         RunResult result = await SimulateAsync(job, Draw());
@@ -236,6 +273,12 @@ public sealed class LastLayerTests : LibraryTest
         public Linear Head { get; } = nn.Linear(Hidden, Classes);
 
         public override Tensor forward(Tensor input) => Head.forward(Body.forward(input).tanh());
+    }
+
+    /// <summary>At this rate, training alone learns little in a test's rounds.</summary>
+    private sealed class Descending : Plain
+    {
+        public override optim.Optimizer CreateOptimizer(double rate) => optim.SGD(parameters(), 0.001, momentum: 0.9);
     }
 
     private sealed class Loud : Plain

@@ -191,10 +191,12 @@ internal static class WireSamples
             Limit = new MemoryLimit { BatchMax = 8, IsStated = true, Layers = 2 },
         })),
         ["train-task.sums"] = FromSeed(new ClientMessage.TrainTask(
-            Key, Model, 7, new() { Automatic = new(true, false) { Sums = new("head.weight", 0.5), RepeatsModel = true } },
+            Key, Model, 7,
+            new() { Automatic = new(true, false) { Sums = new("head.weight", 0.5) { OnlyValidates = true }, RepeatsModel = true } },
             TimeSpan.FromSeconds(30))),
         ["update-ready.sums"] = FromNode(
-            new AggregatorMessage.UpdateReady(Key, new UpdateNote(Body, 6000, 0, null, null, null) { HoldsSums = true })),
+            new AggregatorMessage.UpdateReady(
+                Key, new UpdateNote(Body, 6000, 0, null, null, null) { HoldsSums = true, IsAdaptive = true })),
         ["hello.sums"] = FromNode(new AggregatorMessage.Hello(
             600, null, new Capabilities(2, 1024, ["process"]) { SendsClassSums = true, HasApprovedEpochs = true })),
         ["task-declined.memory"] = FromNode(new AggregatorMessage.TaskDeclined(Key, "no room") { LacksMemory = true }),

@@ -36,7 +36,7 @@ internal static class AutomaticRun
             ShortensTasks = options.Chooses(Steps),
             RoundsWithoutValidation = options.Chooses(OwnValidation) ? RunSettings.Defaults.RoundsMax : null,
             IsScript = options.Model.IsOfScript,
-            FitsLastLayer = options.Model is { IsKnownToSites: true, IsAdapted: false },
+            FitsLastLayer = options.Model is { IsOfProcess: true, IsAdapted: false },
         };
         may = may with
         {

@@ -32,8 +32,9 @@ internal static class InProcessFederation
             Classes = Capabilities.ListClasses(task.CountClasses(new ClientId(site)), FederationOptions.CellMinDefault),
         };
 
-        // No site is ever absent here, so only a user's network needs the sites' classes.
-        bool listsClasses = options.Run.Automatic is { Family: ModelFamily.Own, WhyNotValidated: null };
+        // No site is ever absent here, so only a network in a trainer process needs the sites' classes.
+        bool listsClasses =
+            options.Run.Automatic is { WhyNotValidated: null } and ({ Family: ModelFamily.Own } or { FitsLastLayer: true });
         Capabilities[] described = listsClasses ? [.. Enumerable.Range(0, task.Centres).Select(Describe)] : [];
         var sites = new InProcessSites(task.Centres, task.ExamplesOf, CentreOf, options.ThreadCount)
         {

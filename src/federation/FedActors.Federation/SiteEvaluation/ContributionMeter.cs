@@ -133,7 +133,8 @@ internal sealed class ContributionMeter(
     /// <summary>A fit of the last layer and a return are no steps, but they change the server's momentum.</summary>
     private void FollowServer(RoundRecord record)
     {
-        if (record.HasFittedLayer && _own is not null && models(record.NextModel) is { } model)
+        bool trainsOnFit = record is { HasFittedLayer: true, Control.TrainsOnFits: true };
+        if (trainsOnFit && _own is not null && models(record.NextModel) is { } model)
         {
             LastLayerStep.ForgetCourse(SumsLayout.Find(model.Shape, _plan!.Local.Automatic!.Sums!)!.Layer, _own.Values);
         }

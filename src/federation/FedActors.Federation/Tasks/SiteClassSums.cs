@@ -34,6 +34,11 @@ internal sealed class SiteClassSums
     /// <summary>Writes the sums into an update, and returns whether there are any.</summary>
     public bool Write(ClassSumsTask task, ModelShape shape, float[] model, LayerInputMeter measure, Span<float> update)
     {
+        if (task.OnlyValidates)
+        {
+            return false;
+        }
+
         if (_sample is null || SumsLayout.Find(shape, task) is not { } layout || layout.Layer.Outputs < _examples.ClassCount)
         {
             return false;

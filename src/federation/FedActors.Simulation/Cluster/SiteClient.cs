@@ -216,10 +216,10 @@ internal sealed class SiteClient : IClientPort, ITrainingService
     {
         double work = Run.Leader?.Machine.Round?.Plan.MeasureWork(Client) ?? 1;
         long examples = (long)Math.Ceiling(work * Run.Task.ExpectedExamplesOf(Client));
-        if (local.Automatic is { Sums: not null })
+        if (local.Automatic is { Sums: { } sums })
         {
             // A forward pass is about a third of a training step.
-            examples = (Math.Min(examples, ClassSumsTask.RowsMax) + 2) / 3;
+            examples = (Math.Min(sums.OnlyValidates ? examples / AutomaticTask.Folds : examples, ClassSumsTask.RowsMax) + 2) / 3;
         }
 
         var now = TimeSpan.FromMicroseconds(_cluster.Loop.Microseconds);

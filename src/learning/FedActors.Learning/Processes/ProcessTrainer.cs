@@ -139,7 +139,7 @@ internal sealed class ProcessTrainer(TrainerProcesses processes, int centre, Exa
         }
 
         state.Save();
-        return sound with { Limit = limit };
+        return sound with { Limit = limit, IsAdaptive = trained.IsAdaptive };
     }
 
     private TrainingOutcome.Failed RefuseIgnoredLimit(string what, int stated)

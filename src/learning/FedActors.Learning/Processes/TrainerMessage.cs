@@ -435,6 +435,9 @@ public static class TrainerMessage
         /// <summary>Whether the user's loop has neither taken the task's batches nor read their size.</summary>
         public bool IgnoresBatchSize { get; init; }
 
+        /// <summary>Whether <see cref="Train.Reweights"/> has found an adaptive optimiser for most of the weights.</summary>
+        public bool IsAdaptive { get; init; }
+
         /// <summary>The number of batches that later loops got after the task had been cut short: one for each loop.</summary>
         public int LateBatches { get; init; }
 

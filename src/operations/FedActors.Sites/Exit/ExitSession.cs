@@ -319,7 +319,7 @@ internal sealed class ExitSession(
 
         string purpose =
             outgoing.Task is { Query.Purpose: { Length: > 0 } stated } task && task.Key == key ? $": {stated}" : "";
-        if (outgoing.Task is { Local.Automatic.Sums: { } asked } current && current.Key == key)
+        if (outgoing.Task is { Local.Automatic.Sums: { OnlyValidates: false } asked } current && current.Key == key)
         {
             purpose = $": {DisclosureList.ClassSums}, for {ShownText.Shorten(asked.Layer, ClassSumsTask.NameMax)}";
         }

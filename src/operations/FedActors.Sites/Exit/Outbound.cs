@@ -44,6 +44,7 @@ internal static partial class Outbound
         Metrics = note.Metrics?.Where(metric => metrics.Allows(metric) || IsMaskedSize(metric)).OrNull(),
         Check = note.Check,
         HoldsSums = note.HoldsSums,
+        IsAdaptive = note.IsAdaptive && metrics.Allows(SiteMetrics.Steps),
         Limit = metrics.Release(note.Limit),
         InputTag = note.InputTag,
         HasMetricProblem = note.HasMetricProblem && metrics.Allows(SiteMetrics.NamedMetrics),

@@ -17,6 +17,7 @@ internal static class ReleaseText
     public static string Of(UpdateNote note) => string.Concat(
         $"weight {note.Examples}",
         note.Steps > 0 ? $", {note.Steps} steps" : null,
+        note.IsAdaptive ? ", that the optimiser is adaptive" : null,
         note.Limit?.BatchMax is { } rows ? $", at most {Figures.Count(rows, "example")} at once" : null,
         note.Limit?.Layers is { } layers ? $", training of only the last {Figures.Count(layers, "layer")}" : null,
         note.TrainLoss is { } loss ? $", training loss {loss}" : null,

@@ -69,7 +69,7 @@ internal static class DisclosureList
         {
             Remark = "The statistics themselves [stay at the site](deep-networks.md#batch-normalisation)",
         },
-        new(Automatic.Where("Automatic training of a network, with `own-sums`", run => run.Method.Model.IsKnownToSites)
+        new(Automatic.Where("Automatic training of a network, with `own-sums`", run => run.Method.Model.IsOfProcess)
                 .IfAllowed(SiteMetrics.TestLoss),
             Hidden, $"in some rounds, if this site permits own-sums, {ClassSums}, which masks do not hide if no other site has "
                 + "the class")

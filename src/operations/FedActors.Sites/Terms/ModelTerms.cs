@@ -16,9 +16,9 @@ internal sealed record ModelTerms(ModelKind Kind, IReadOnlyList<int> Hidden, Act
     [JsonIgnore]
     public bool MayHaveStatistics => Normalisation == Normalisation.Batch || new ModelOptions { Kind = Kind }.IsKnownToSites;
 
-    /// <inheritdoc cref="ModelOptions.IsKnownToSites"/>
+    /// <inheritdoc cref="ModelOptions.IsOfProcess"/>
     [JsonIgnore]
-    public bool IsKnownToSites => new ModelOptions { Kind = Kind }.IsKnownToSites;
+    public bool IsOfProcess => new ModelOptions { Kind = Kind }.IsOfProcess;
 
     public static ModelTerms Of(ModelOptions model) => new(model.Kind, model.Hidden, model.Activation, model.Normalisation, model.Groups)
     {

@@ -19,7 +19,7 @@ internal interface ISiteRules
     UpdateNote Disclose(ClientMessage.TrainTask task, UpdateNote note) => task.MayBeTold == SiteMetrics.All ? note
         : new UpdateNote(note.Body, note.Examples, note.Steps, null, null, null, note.WithinClip)
         {
-            Region = note.Region, Limit = note.Limit, HoldsSums = note.HoldsSums,
+            Region = note.Region, Limit = note.Limit, HoldsSums = note.HoldsSums, IsAdaptive = note.IsAdaptive,
         };
 
     /// <summary>

@@ -59,6 +59,10 @@ public sealed record UpdateNote(
     [DefaultValue(false)]
     public bool HoldsSums { get; init; }
 
+    /// <summary>Whether a user's optimiser normalises its gradients, as Adam does. Only a reweighted task measures that.</summary>
+    [DefaultValue(false)]
+    public bool IsAdaptive { get; init; }
+
     /// <summary>How the site has reduced its task to fit its memory; null if it has not.</summary>
     public MemoryLimit? Limit { get; init; }
 

@@ -12,4 +12,8 @@ public sealed record ClassSumsTask(
 
     /// <summary>A larger site passes a sample of about this many rows through the network.</summary>
     internal const int RowsMax = 4096;
+
+    /// <summary>Whether the round only validates a fit. The site then neither trains nor sums, and sends zeros.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool OnlyValidates { get; init; }
 }

@@ -19,7 +19,7 @@ internal sealed record LayerFitting(int Due)
     /// <summary>Whether a class's slow holders get time for whole tasks, because no fit makes up for short ones.</summary>
     public bool AwaitsHolders { get; init; }
 
-    /// <summary>The last round that asked for sums; 0 if none has.</summary>
+    /// <summary>The last round that asked for sums or only validated a fit; 0 if none has.</summary>
     public int SummedIn { get; init; }
 
     /// <summary>Null unless the next round asks for sums.</summary>
@@ -27,6 +27,9 @@ internal sealed record LayerFitting(int Due)
 
     /// <summary>Null until a layer has been fitted.</summary>
     public LayerFit? Last { get; init; }
+
+    /// <summary>Whether a round only validates the last fit, and then restores the trained layer.</summary>
+    public bool OnlyValidatesIn(int round) => Last is { Trained: not null } fit && fit.Round + 1 == round;
 }
 
 /// <summary>Consecutive rounds that ask for sums while the network stays as it is, until every class is in one of them.</summary>
@@ -37,7 +40,8 @@ internal sealed record SumSeries(int Began, IReadOnlyList<int> Classes, Sha256Di
 
 /// <param name="Series">The rounds that have led to the fit, and its stored sums.</param>
 /// <param name="Round">The round whose next model has the fitted layer.</param>
-internal sealed record LayerFit(SumSeries Series, int Round, Sha256Digest Model);
+/// <param name="Trained">The model before the fit, if training continues from that; otherwise null.</param>
+internal sealed record LayerFit(SumSeries Series, int Round, Sha256Digest Model, Sha256Digest? Trained);
 
 /// <summary>What a round that has asked for sums has led to.</summary>
 internal abstract record SumsOutcome

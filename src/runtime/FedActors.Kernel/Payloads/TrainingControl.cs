@@ -87,6 +87,13 @@ internal sealed record TrainingControl(long Rows, long SiteRows, IReadOnlyList<i
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public LayerFitting? LastLayer { get; init; }
 
+    /// <summary>
+    /// Whether training continues from a fitted layer. Its large weights enlarge all gradients, so only an optimiser that
+    /// normalises them can do that.
+    /// </summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool TrainsOnFits { get; init; }
+
     /// <summary>The validation losses that are being collected; null if there are none.</summary>
     public ValidationSum? Pending { get; init; }
 

@@ -174,10 +174,11 @@ public sealed record RoundRecord
     internal Sha256Digest[] ListFinalists()
     {
         IReadOnlyList<Finalist> finalists = Best is null ? [] : Control?.Evidence?.Finalists ?? [];
+        LayerFit? fit = Control?.LastLayer?.Last;
         Sha256Digest?[] kept =
         [
             Best?.Model, .. finalists.Select(finalist => finalist.Model),
-            Control?.LastLayer?.Series?.Sums, Control?.LastLayer?.Last?.Series.Sums, Control?.LastLayer?.Last?.Model,
+            Control?.LastLayer?.Series?.Sums, fit?.Series.Sums, fit?.Trained ?? fit?.Model,
         ];
         return [.. kept.OfType<Sha256Digest>().Distinct()];
     }

@@ -69,7 +69,7 @@ internal sealed record UpdateMasking(
         var note = new UpdateNote(digest ?? Sha256Digest.Of(body), Update.Note.Examples, Update.Note.Steps, null, null, null)
         {
             Region = Update.Note.Region, Metrics = MetricDigits.NamesOf(Metrics), HasMetricProblem = Update.Note.HasMetricProblem,
-            InputTag = Tag, Limit = Update.Note.Limit,
+            InputTag = Tag, Limit = Update.Note.Limit, IsAdaptive = Update.Note.IsAdaptive,
             Check = Update.Note.Check is { IsFaulty: true } ? new UpdateCheck { IsFaulty = true } : null,
         };
         return new LocalUpdate.Ready(body, note) { IsHidden = true, HiddenMetrics = Metrics };
