@@ -110,7 +110,8 @@ public sealed class PictureClusterTests
         string[] answers = File.ReadAllLines($"{model}.csv");
         int column = Array.IndexOf(answers[0].Split(','), "prediction");
         Assert.Equal(
-            animals.SelectMany(animal => Enumerable.Repeat(animal, Pictures)), answers[1..].Select(line => line.Split(',')[column]));
+            animals.SelectMany(animal => Enumerable.Repeat(animal, Pictures)),
+            answers[1..].Select(line => line.Split(',')[column]));
     }
 
     /// <summary>Writes a folder of images for each class. Each class has a different colour.</summary>

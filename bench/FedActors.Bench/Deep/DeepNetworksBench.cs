@@ -37,8 +37,9 @@ internal sealed class DeepNetworksBench(BenchReport report, DeepSelection select
         Networks[0],
         new("digits", images => NewNetworks.CreateDigits(images!.Draw), Digits),
         new("motifs", _ => NewNetworks.CreateMotifs()),
-        new("perceptron", images => NewNetworks.CreatePerceptron(images!.Draw), Fashion),
     ];
+
+    private static readonly Entry[] WithSgd = [new("perceptron", images => NewNetworks.CreatePerceptron(images!.Draw), Fashion)];
 
     private static readonly string[] LostData = ["sites-departed", "model-predates-join"];
 
@@ -49,11 +50,15 @@ internal sealed class DeepNetworksBench(BenchReport report, DeepSelection select
 
     public static void RunSetAside(BenchReport report) => Run(report, "two networks", SetAside);
 
-    public static void RunUnequal(BenchReport report)
+    public static void RunUnequal(BenchReport report) => RunUnequal(report, AtUnequalNodes);
+
+    public static void RunUnequalWithSgd(BenchReport report) => RunUnequal(report, WithSgd);
+
+    private static void RunUnequal(BenchReport report, Entry[] networks)
     {
-        DeepSelection selection = Prepare(report, AtUnequalNodes);
+        DeepSelection selection = Prepare(report, networks);
         var bench = new UnequalNodesBench(report, selection);
-        new DeepNetworksBench(report, selection).MeasureEach(AtUnequalNodes, bench.Measure);
+        new DeepNetworksBench(report, selection).MeasureEach(networks, bench.Measure);
         bench.Conclude();
     }
 

@@ -5,7 +5,7 @@ using Layer = TorchSharp.torch.nn.Module<TorchSharp.torch.Tensor, TorchSharp.tor
 
 namespace FedActors.Bench.Deep;
 
-/// <summary>Classifiers that were written after the rules for their optimiser. plain_fedavg.py has the same layers in PyTorch.</summary>
+/// <summary>Classifiers that were written after the rules for their optimiser. plain_fedavg.py has the same layers.</summary>
 internal static class NewNetworks
 {
     private const int Tokens = 8, Length = 14, MotifLength = 4, MotifClasses = 8;

@@ -60,6 +60,7 @@ internal static class Catalogue
         new("deep-aside", "the same for a MobileNet block and a transformer", DeepNetworksBench.RunSetAside),
         new("deep-unequal", "slow, small and unreliable nodes with their own classes, with the default settings",
             DeepNetworksBench.RunUnequal),
+        new("deep-sgd", "the same with a loop that uses SGD", DeepNetworksBench.RunUnequalWithSgd),
         new("image-memory", "the memory of a node and its trainer with 50,000 images of 224 x 224", ImageMemoryBench.Run),
         new("sandbox", "training speed in the sandbox, over without", SandboxBench.Python, SandboxBench.TorchSharp),
         new("python", "memory and time added to a Python script: LoRA on 124 and 1,000 million parameters, a whole model of 600 "

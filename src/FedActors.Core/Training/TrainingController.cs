@@ -175,8 +175,9 @@ internal sealed class TrainingController
     private State ValidateFit(State state, RoundPlan plan, ValidationSum[] parts)
     {
         int round = plan.Round.Value;
-        ValidationSum sum = ValidationPool.Add(state.Control with { Pending = null }, parts, plan.Slots.Count, out bool isComplete);
-        ValidationScore[] scores = ValidationPool.ListScores(state.Control, parts, isComplete ? sum : null, asksAll: true);
+        TrainingControl alone = state.Control with { Pending = null };
+        ValidationSum sum = ValidationPool.Add(alone, parts, plan.Slots.Count, out bool isComplete);
+        ValidationScore[] scores = ValidationPool.ListScores(alone, parts, isComplete ? sum : null, asksAll: true);
         if (scores is [])
         {
             return state;

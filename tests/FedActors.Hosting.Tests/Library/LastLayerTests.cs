@@ -50,7 +50,7 @@ public sealed class LastLayerTests : LibraryTest
         RunResult result = await Create(isSimulated, Draw()).RunAsync(job, Cancellation);
 
         Assert.Equal([2, 5], ListFits(result));
-        Assert.Equal([1, 4], result.Rounds.Where(round => round.Metrics.ContainsKey("train_steps")).Select(round => round.Number));
+        Assert.Equal([1, 4], from round in result.Rounds where round.Metrics.ContainsKey("train_steps") select round.Number);
         Assert.Equal(result.Round(2).ValidationLoss!.Value, result.Round(4).ValidationLoss!.Value, tolerance: 1e-3);
         Assert.All(result.Rounds, round => Assert.Null(round.ReturnedTo));
         Assert.InRange(FindWorstClass<Plain>(result), 0.85, 1);

@@ -192,7 +192,7 @@ internal static class WireSamples
         })),
         ["train-task.sums"] = FromSeed(new ClientMessage.TrainTask(
             Key, Model, 7,
-            new() { Automatic = new(true, false) { Sums = new("head.weight", 0.5) { OnlyValidates = true }, RepeatsModel = true } },
+            new() { Automatic = new(true, false) { Sums = new("head", 0.5) { OnlyValidates = true }, RepeatsModel = true } },
             TimeSpan.FromSeconds(30))),
         ["update-ready.sums"] = FromNode(
             new AggregatorMessage.UpdateReady(

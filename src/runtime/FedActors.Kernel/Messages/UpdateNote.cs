@@ -59,7 +59,7 @@ public sealed record UpdateNote(
     [DefaultValue(false)]
     public bool HoldsSums { get; init; }
 
-    /// <summary>Whether a user's optimiser normalises its gradients, as Adam does. Only a reweighted task measures that.</summary>
+    /// <summary>Whether a user's optimiser normalises its gradients, like Adam. Only a reweighted task measures that.</summary>
     [DefaultValue(false)]
     public bool IsAdaptive { get; init; }
 
