@@ -40,8 +40,8 @@ internal sealed class SavedModelCheck(TrainerProcesses processes)
             string flaw = $"{Verdict}, because no file holds {TrainerAnswers.Printable(TensorPatterns.Some(names, 5))} "
                 + $"({difference}). Register what the outputs depend on as a persistent buffer, and change it in place";
 
-            // A masked round may end with another reason, such as too few sites.
-            processes.WarnOfLimit($"A task fails: {flaw}.");
+            // A node logs every failure, but a local run shows only a round's last one, which may be that too few sites are left.
+            processes.WarnOnce(processes.Troubled is null ? $"A task fails: {flaw}." : null, toOutput: true);
             lease.Process.Reject(site, flaw);
             throw new TrainerException(flaw, isOver: false, told: Verdict) { Kind = TrainerFailure.Unsaved };
         }
