@@ -49,6 +49,64 @@ public sealed class DownloadCacheTests
     }
 
     [Fact]
+    public void A_view_has_the_times_of_the_cache_and_its_links_between_files()
+    {
+        using ConfinedSite site = CreateSite("HF_HOME", "trainer.sandbox.files = [cache]");
+        File.CreateSymbolicLink(site["listed/cache/datasets/rows/weights"], "../../hub/weights");
+        string[] names = ["", "datasets", "datasets/rows", "datasets/rows/train.txt", "hub", "hub/weights"];
+        foreach ((int age, string name) in names.Index())
+        {
+            File.SetLastWriteTimeUtc(site[$"listed/cache/{name}"], DateTime.UnixEpoch.AddSeconds(1000 - age));
+        }
+
+        Run(site, $$"""
+            home = os.environ["HF_HOME"]
+            for age, name in enumerate("{{string.Join(',', names)}}".split(",")):
+                assert os.stat(f"{home}/{name}").st_mtime == os.lstat(f"{home}/{name}").st_mtime == 1000 - age, name
+            assert os.readlink(f"{home}/datasets/rows/weights") == "../../hub/weights"
+            assert open(f"{home}/datasets/rows/weights").read() == "text"
+            """);
+    }
+
+    [Theory]
+    [InlineData("cache, disk")]
+    [InlineData("cache/datasets")]
+    [InlineData("cache/datasets/rows")]
+    [InlineData("cache/hub, disk")]
+    public void The_code_locks_a_listed_folder_that_has_moved_and_left_a_link(string listed)
+    {
+        using ConfinedSite site = CreateSite("HF_HOME", $"trainer.sandbox.files = [{listed}]");
+        Directory.Move(site["listed/cache/datasets"], site["listed/disk"]);
+        Directory.CreateSymbolicLink(site["listed/cache/datasets"], "../disk");
+
+        Run(site, """
+            rows = os.environ["HF_HOME"] + "/datasets/rows"
+            assert open(f"{rows}/train.txt").read() == "text" and not opens(f"{rows}/train.txt", "a")
+            assert opens(f"{rows}.lock", "w") and opens(f"{rows}/new", "w")
+            """);
+
+        Assert.Equal("text", File.ReadAllText(site["listed/disk/rows.lock"]));
+        Assert.False(File.Exists(site["listed/disk/rows/new"]));
+    }
+
+    [Fact]
+    public void Links_in_a_cache_share_their_folder_and_open_nothing_that_is_not_listed()
+    {
+        using ConfinedSite site = CreateSite("HF_HOME", "trainer.sandbox.files = [cache]");
+        (string Name, string Target)[] links =
+            [("alias", "hub"), ("hub/loop", ".."), ("up", ".."), ("kit", "../kit"), ("login", "token"), ("gone", "nothing")];
+        Array.ForEach(links, link => File.CreateSymbolicLink(site[$"listed/cache/{link.Name}"], link.Target));
+
+        Run(site, """
+            home = os.environ["HF_HOME"]
+            assert opens(f"{home}/alias/new", "w") and opens(f"{home}/hub/loop/up/cache/hub/new", "r")
+            assert os.listdir(f"{home}/up") == ["cache"] and not opens(f"{home}/up/data.txt", "r")
+            assert not any(opens(f"{home}/{name}", "r") for name in ("kit/site.key", "login", "gone"))
+            assert not opens(f"{home}/kit/new", "w") and not opens(f"{home}/gone", "w")
+            """);
+    }
+
+    [Fact]
     public void A_cache_in_its_usual_place_needs_no_variable()
     {
         using ConfinedSite site = CreateSite("UNUSED", "trainer.sandbox.files = [huggingface]");

@@ -4,9 +4,6 @@ namespace FedActors.Learning.Sandbox;
 /// <param name="Folder">A real path.</param>
 internal sealed record DownloadCache(string Variable, string Folder)
 {
-    // The node measures the scratch folder five times a second, and the view with it.
-    private const int EntriesMax = 10_000;
-
     private static readonly string[] TokenFiles = ["token", "stored_tokens"];
 
     /// <summary>The files in which Hugging Face's libraries keep a login.</summary>
@@ -30,47 +27,6 @@ internal sealed record DownloadCache(string Variable, string Folder)
                 .Where(each => Path.IsPathRooted(each.Folder) && Directory.Exists(each.Folder))
                 .Select(each => new DownloadCache(each.Variable, FindRealPath(each.Folder!))),
         ];
-    }
-
-    /// <summary>
-    /// Rebuilds the cache's folders in <paramref name="view"/>, with links to their files. The code can then add lock files and
-    /// derived files beside the data, while Landlock still decides about the links' targets.
-    /// </summary>
-    public void CreateView(string view, ListedFiles readable)
-    {
-        // The site's own lock files could not be opened for writing.
-        bool IsShown(string path) => !path.EndsWith(".lock", StringComparison.Ordinal) && readable.Reaches(path);
-
-        var all = new EnumerationOptions { AttributesToSkip = FileAttributes.None };
-        var folders = new Queue<(string Original, string Copy)>([(Folder, view)]);
-        int room = EntriesMax;
-        Directory.CreateDirectory(Path.GetDirectoryName(view)!);
-        while (folders.TryDequeue(out (string Original, string Copy) folder))
-        {
-            FileSystemInfo[] entries = [.. new DirectoryInfo(folder.Original).EnumerateFileSystemInfos("*", all)
-                .Where(entry => IsShown(entry.FullName)).Take(room + 1)];
-            if (entries.Length > room)
-            {
-                // Libraries lock near the top of a cache, so the deepest and largest folders are the ones to stay read-only.
-                Directory.CreateSymbolicLink(folder.Copy, folder.Original);
-                continue;
-            }
-
-            room -= entries.Length;
-            Directory.CreateDirectory(folder.Copy);
-            foreach (FileSystemInfo entry in entries.OrderBy(entry => entry.Name, StringComparer.Ordinal))
-            {
-                string copy = Path.Combine(folder.Copy, entry.Name);
-                if (entry is DirectoryInfo { LinkTarget: null })
-                {
-                    folders.Enqueue((entry.FullName, copy));
-                }
-                else
-                {
-                    File.CreateSymbolicLink(copy, entry.FullName);
-                }
-            }
-        }
     }
 
     private static string FindRealPath(string path) => SystemCalls.AreKnown ? SandboxOptions.Resolve(path) : path;

@@ -82,7 +82,7 @@ internal static class SandboxEnvironment
         foreach (DownloadCache cache in options.FindCaches().Where(cache => readable.Reaches(cache.Folder)))
         {
             views.Add(cache with { Folder = Path.Combine(scratch, "caches", cache.Variable) });
-            cache.CreateView(views[^1].Folder, readable);
+            new CacheView(readable).Create(cache.Folder, views[^1].Folder);
         }
 
         return views;

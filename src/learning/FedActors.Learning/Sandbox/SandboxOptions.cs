@@ -75,7 +75,7 @@ internal sealed record SandboxOptions
     public ListedFiles ResolveFiles()
     {
         string[] listed = [.. Files.Select(Resolve)];
-        return new(listed, [.. Hidden(), .. NamedDataSets.Select(Resolve).Except(listed)]);
+        return new(listed, [.. Hidden(), .. NamedDataSets.Select(Resolve).Except(listed)], [.. Files.SelectMany(ListLinks)]);
     }
 
     /// <summary>Resolves the links of a path whose last parts may be created later.</summary>
@@ -108,6 +108,17 @@ internal sealed record SandboxOptions
         }
 
         return null;
+    }
+
+    private static IEnumerable<string> ListLinks(string path)
+    {
+        for (var part = new DirectoryInfo(path); part.Parent is { } parent; part = parent)
+        {
+            if (part.LinkTarget is not null)
+            {
+                yield return Path.Join(Resolve(parent.FullName), part.Name);
+            }
+        }
     }
 
     private string? FindFlawOfBuiltIn()
