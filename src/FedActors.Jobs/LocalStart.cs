@@ -54,9 +54,9 @@ internal sealed class LocalStart(Job job, Site[] sites, SettingPlace place, ILog
         return Review(ComposePolicy(name));
     }
 
-    /// <summary>Checks the job, and returns what a <see cref="FaultComparison"/> needs to prepare each of its cases.</summary>
+    /// <summary>Checks the job, and measures what the sites' faults cost it.</summary>
     /// <exception cref="InvalidJobException">The job is invalid.</exception>
-    public Func<int, ComparedPolicy> EnterForFaults()
+    public FaultReport CompareFaults(int seeds, CancellationToken stop)
     {
         sites = Array.ConvertAll(sites, ChooseContent);
         Dictionary<int, ComparedPolicy> prepared = [];
@@ -66,9 +66,8 @@ internal sealed class LocalStart(Job job, Site[] sites, SettingPlace place, ILog
             return prepared[late] = prepared.GetValueOrDefault(late) ?? ComposePolicy("the job");
         }
 
-        FaultComparison.RequireRounds(Prepare(0));
-        Review(Prepare(0));
-        return Prepare;
+        using IFaultTrials trials = LocalStudies.AndTraining.OpenFaultTrials(Prepare(0), _messages, stop);
+        return new FaultComparison(Prepare, trials) { Seeds = seeds }.Run();
     }
 
     private ComparedPolicy ComposePolicy(string name)
@@ -241,7 +240,7 @@ internal sealed class LocalStart(Job job, Site[] sites, SettingPlace place, ILog
         RunJob translated = RunJobs.Translate(job, HasOwnData);
 
         // Events are stated in rounds, as the linear model has them.
-        if (cues is [] && _comparedLate is null && nodes.All(node => AutoPermission.IsGrantedBy(node.Rules)))
+        if (cues is [] && nodes.All(node => AutoPermission.IsGrantedBy(node.Rules)))
         {
             translated = RunJobs.ChooseModel(translated, nodes.Length);
         }

@@ -62,7 +62,7 @@ public sealed class SimulatedFederation(params IEnumerable<Site> sites) : IFeder
     /// with each fault of this federation alone, and with all of them. If there are none, it gets a straggler, a newcomer, a
     /// departure and 30 % dropouts in each round.
     /// </summary>
-    /// <param name="job">A job that trains in rounds, on sites that have test rows. It gives the first random seed.</param>
+    /// <param name="job">A job that trains a model, on sites that have test rows. It gives the first random seed.</param>
     /// <param name="seeds">The number of random seeds with which each case runs.</param>
     /// <param name="cancellationToken">Stops the comparison.</param>
     /// <exception cref="InvalidJobException">The job is invalid, or has no score to compare.</exception>
@@ -75,7 +75,7 @@ public sealed class SimulatedFederation(params IEnumerable<Site> sites) : IFeder
         var failure = new UserFailure { SparesRun = true };
         FaultCosts CompareFaults(CancellationToken stop)
         {
-            FaultReport report = new FaultComparison(Prepare(job, failure).EnterForFaults(), stop) { Seeds = seeds }.Run();
+            FaultReport report = Prepare(job, failure).CompareFaults(seeds, stop);
             IEnumerable<string> exceptions = failure.ListFindings().Select(finding => $"warning: {finding.Message}");
             return new FaultCosts(report with { Notes = [.. report.Notes, .. exceptions] });
         }

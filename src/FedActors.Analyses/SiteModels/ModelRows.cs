@@ -60,7 +60,10 @@ internal sealed class ModelRows
 
     /// <param name="model">A model that reads rows as <see cref="Model"/> does.</param>
     public HeldOut Predict(TableModel model, int[] rows) =>
-        Pair(Target, [.. Divide(rows).SelectMany(model.Score)], Array.ConvertAll(rows, row => Outcomes[row]));
+        Pair(Target, Score(model, rows), Array.ConvertAll(rows, row => Outcomes[row]));
+
+    /// <inheritdoc cref="Predict"/>
+    public double[] Score(TableModel model, int[] rows) => [.. Divide(rows).SelectMany(model.Score)];
 
     /// <param name="scores">For each row, a number or the probability of every class.</param>
     public static HeldOut Pair(PredictionTarget target, double[] scores, double[] outcomes)

@@ -97,10 +97,8 @@ internal sealed class PolicySession(ParseResult parsed, string path, ScenarioOve
         }
 
         var job = new ComparedPolicy(path, [], path, overrides);
-        FaultComparison.RequireRounds(job);
-        SettingWarnings.Report(Scenario.Ineffective(path, overrides), Terminal.Errors);
-        DownloadedImages.Require(job.ReadOptions().Data, overrides.DataDirectory, Terminal.Errors);
-        Print(new FaultComparison(_ => job, stop.Token)
+        using IFaultTrials trials = LocalStudies.AndTraining.OpenFaultTrials(job, Terminal.Errors, stop.Token);
+        Print(new FaultComparison(_ => job, trials)
         {
             Seeds = seeds ?? PolicyComparison.SeedsUsual, Done = Progress, Advanced = Reassure,
         }.Run());

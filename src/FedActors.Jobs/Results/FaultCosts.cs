@@ -13,7 +13,8 @@ public sealed class FaultCosts
         (Pooled, WithoutFaults, WithFaults) = (cases[..calm].SingleOrDefault(), cases[calm], cases[(calm + 1)..]);
     }
 
-    /// <summary>The same training at one site that has all rows; null if only a Python script can read them.</summary>
+    /// <summary>The same training at one site that has all rows.</summary>
+    /// <remarks>It is null for trees, <c>auto</c> and private models, and if only a Python script can read the rows.</remarks>
     public FaultCase? Pooled { get; }
 
     /// <summary>The federation without its faults.</summary>

@@ -113,14 +113,6 @@ public sealed class FaultComparisonTests
         "has 5 sites and 2 rounds", Assert.Throws<UsageException>(() => Compare(seeds: 1, Equal, "run.rounds=2")).Message);
 
     [Fact]
-    public void A_model_without_rounds_is_refused_with_an_alternative()
-    {
-        var job = new ComparedPolicy("trees", [], Path: null, new() { Settings = ["model.kind=trees"] });
-
-        Assert.Contains("simulate --drill", Assert.Throws<UsageException>(() => FaultComparison.RequireRounds(job)).Message);
-    }
-
-    [Fact]
     public void A_memory_is_refused_if_the_need_cannot_be_measured() => Assert.Contains(
         "only the need of a TorchSharp network",
         Assert.Throws<MalformedInputException>(() => Played.Of("fleet", "fleet.sites=[{name=north, memory=1MB}]")).Message);
@@ -128,6 +120,7 @@ public sealed class FaultComparisonTests
     private static FaultReport Compare(int seeds, params string[] settings)
     {
         var job = new ComparedPolicy("fleet", [], Played.PathOf("fleet"), new() { Settings = [.. Small, .. settings] });
-        return new FaultComparison(_ => job, TestContext.Current.CancellationToken) { Seeds = seeds }.Run();
+        using var trials = new RoundFaultTrials(TestContext.Current.CancellationToken);
+        return new FaultComparison(_ => job, trials) { Seeds = seeds }.Run();
     }
 }

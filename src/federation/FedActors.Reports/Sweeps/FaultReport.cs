@@ -11,6 +11,9 @@ internal sealed record FaultReport(string Name, PolicyResult? Pooled, PolicyResu
     /// <summary>Sentences on how the faults were chosen.</summary>
     public IReadOnlyList<string> Notes { get; init; } = [];
 
+    /// <summary>The note that takes the place of <see cref="Pooled"/>.</summary>
+    public required string WhyNotPooled { get; init; }
+
     public ModelMeasure By => Calm.Runs[0].By;
 
     public IReadOnlyList<FaultRow> Rows => [.. Cases.Select(Summarise)];
@@ -142,7 +145,7 @@ internal sealed record FaultReport(string Name, PolicyResult? Pooled, PolicyResu
         List<string> notes = [.. Notes, .. Cases.Select(DescribeFailure).OfType<string>()];
         if (Pooled is null)
         {
-            notes.Add("There is no pooled training, because only the script can read the sites' examples.");
+            notes.Add(WhyNotPooled);
         }
 
         if (Calm.Runs[0].Exported is { AreSitesOnTrainingRows: true })

@@ -5,7 +5,7 @@ namespace FedActors.Simulation.Scenarios;
 /// Every run keeps the job's own length, so a fault can cost both quality and time.
 /// </summary>
 /// <param name="prepare">Returns the job with all of its faults, given how many sites are absent at the start.</param>
-internal sealed class FaultComparison(Func<int, ComparedPolicy> prepare, CancellationToken stop)
+internal sealed class FaultComparison(Func<int, ComparedPolicy> prepare, IFaultTrials trials)
 {
     private const string Pooled = "pooled training", Calm = "no faults", Together = "all faults together";
 
@@ -17,48 +17,36 @@ internal sealed class FaultComparison(Func<int, ComparedPolicy> prepare, Cancell
     /// <summary>Is called with the case's name after each round.</summary>
     public Action<string, TrialProgress>? Advanced { get; init; }
 
-    /// <exception cref="UsageException">The job is an analysis, or a model that does not train in rounds.</exception>
-    public static void RequireRounds(ComparedPolicy job)
-    {
-        if (job.Overrides.Reader.FindKind(ConfigurationLoader.Load(job.Path, Scenario.SettingsOf(job.Overrides))) is not null)
-        {
-            throw new UsageException("a comparison of faults needs a model that trains in rounds, such as model.kind = softmax "
-                + "or mlp. For analyses, trees, auto and --epsilon, use fedactors simulate --drill.");
-        }
-    }
-
     /// <exception cref="UsageException">The job has nothing to compare, or is too small for the standard faults.</exception>
     /// <exception cref="MalformedInputException">The job fails without any fault.</exception>
     public FaultReport Run()
     {
-        using var trials = new PolicyTrials(stop) { ScoresExported = true };
-        ComparedPolicy job = prepare(0);
-        job.RequireData();
-        (_, FederationOptions options, ClusterOptions world, _) = Scenario.ReadRuns(job.Path, job.Overrides)[0];
+        (FederationOptions options, ClusterOptions world) = trials.Read(prepare(0));
         ulong[] seeds = [.. Enumerable.Range(0, Seeds).Select(turn => options.Seed + (ulong)turn)];
         StatedFault[] faults = new StatedFaults(world, options.Data.Centres, site => options.Rehearsed[site].Name).List();
-        (PolicyResult calm, PolicyResult? pooled) = RunBaselines(trials, Prepare(world, stated => Remove(faults, stated)), seeds);
+        (PolicyResult calm, PolicyResult? pooled) =
+            RunBaselines(Prepare(options, world, stated => Remove(faults, stated)), seeds);
 
         Func<ClusterOptions, ClusterOptions> complete = stated => stated;
         List<string> notes = [];
         if (faults is [])
         {
-            var standard = StandardFaults.Choose(trials.Last.Federated, calm.Runs.Min(run => run.Rounds));
+            var standard = StandardFaults.Choose(trials.Contributing, calm.Runs.Min(run => run.Rounds));
             complete = standard.AddTo;
-            faults = new StatedFaults(complete(world), options.Data.Centres, trials.Last.NameSite).List();
-            notes.Add(standard.Describe(trials.Last.NameSite));
+            faults = new StatedFaults(complete(world), options.Data.Centres, trials.NameSite).List();
+            notes.Add(standard.Describe(trials.NameSite));
         }
 
         PolicyResult RunWith(string name, params StatedFault[] kept)
         {
-            ComparedPolicy faulty = Prepare(world, stated => Remove(faults.Except(kept), complete(stated)));
-            return new(name, [], [.. seeds.Select(seed => Simulate(trials, name, faulty, seed))]);
+            ComparedPolicy faulty = Prepare(options, world, stated => Remove(faults.Except(kept), complete(stated)));
+            return new(name, [], [.. seeds.Select(seed => Simulate(name, faulty, seed))]);
         }
 
         PolicyResult[] single = Array.ConvertAll(faults, fault => RunWith(fault.Name, fault));
         return new FaultReport(options.Name, pooled, calm, single is [_] ? single : [.. single, RunWith(Together, faults)])
         {
-            Notes = notes,
+            Notes = notes, WhyNotPooled = trials.WhyNotPooled,
         };
     }
 
@@ -66,23 +54,22 @@ internal sealed class FaultComparison(Func<int, ComparedPolicy> prepare, Cancell
         faults.Aggregate(world, (remaining, fault) => fault.Remove(remaining));
 
     /// <summary>Returns the job with the chosen faults. It does not wait for a site that joins late.</summary>
-    private ComparedPolicy Prepare(ClusterOptions world, Func<ClusterOptions, ClusterOptions> choose)
+    private ComparedPolicy Prepare(FederationOptions options, ClusterOptions world, Func<ClusterOptions, ClusterOptions> choose)
     {
         int late = choose(world).CountLateSites();
         ComparedPolicy job = prepare(late);
-        FederationOptions options = job.ReadOptions();
         int present = Math.Max(1, options.Data.Centres - late);
         string[] start = options.Run.MembersExpected > present ? [$"run.members-expected={present}"] : [];
         ScenarioOverrides stated = job.Overrides;
         return job with { Overrides = stated with { ChooseFaults = choose, Settings = [.. stated.Settings, .. start] } };
     }
 
-    private (PolicyResult Calm, PolicyResult? Pooled) RunBaselines(PolicyTrials trials, ComparedPolicy job, ulong[] seeds)
+    private (PolicyResult Calm, PolicyResult? Pooled) RunBaselines(ComparedPolicy job, ulong[] seeds)
     {
         List<PolicyRun> calm = [], pooled = [];
         foreach (ulong seed in seeds)
         {
-            PolicyRun run = Simulate(trials, Calm, job, seed);
+            PolicyRun run = Simulate(Calm, job, seed);
             if (run.Failure is { } failure)
             {
                 throw new MalformedInputException(job.Path ?? job.Name, $"the run fails even without faults: {failure}");
@@ -100,10 +87,10 @@ internal sealed class FaultComparison(Func<int, ComparedPolicy> prepare, Cancell
         return (new(Calm, [], calm), pooled is [] ? null : new(Pooled, [], pooled));
     }
 
-    private PolicyRun Simulate(PolicyTrials trials, string name, ComparedPolicy job, ulong seed)
+    private PolicyRun Simulate(string name, ComparedPolicy job, ulong seed)
     {
-        ScenarioOverrides world = job.Overrides with { Seed = seed };
-        PolicyRun run = trials.Simulate(job.Path, world, progress => Advanced?.Invoke(name, progress));
+        ComparedPolicy seeded = job with { Overrides = job.Overrides with { Seed = seed } };
+        PolicyRun run = trials.Simulate(seeded, progress => Advanced?.Invoke(name, progress));
         Done?.Invoke(name, run);
         return run;
     }

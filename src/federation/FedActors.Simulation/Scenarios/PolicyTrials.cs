@@ -132,7 +132,7 @@ internal sealed class PolicyTrials(CancellationToken stop) : IDisposable
     }
 
     /// <summary>Returns infinity if the run did not get that far.</summary>
-    private static double FindStart(RunLog log, int round) =>
+    public static double FindStart(RunLog log, int round) =>
         round <= log.Rows.Count ? log.Rows[round - 2].ClosedSeconds : double.PositiveInfinity;
 
     /// <summary>The loss of a model that has diverged is infinite.</summary>

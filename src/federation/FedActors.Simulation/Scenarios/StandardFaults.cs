@@ -12,9 +12,8 @@ internal sealed record StandardFaults(int Newcomer, int Departing, int Straggler
     private int DepartureRound => (2 * Rounds / 3) + 1;
 
     /// <exception cref="UsageException">The run has too few sites or rounds.</exception>
-    public static StandardFaults Choose(FederatedTask task, int rounds)
+    public static StandardFaults Choose(int[] sites, int rounds)
     {
-        int[] sites = [.. Enumerable.Range(0, task.Centres).Where(site => task.ExpectedExamplesOf(new ClientId(site)) > 0)];
         if (sites.Length < SitesMin || rounds < RoundsMin)
         {
             throw new UsageException($"the standard faults need {SitesMin} sites with rows and {RoundsMin} rounds, but the run "

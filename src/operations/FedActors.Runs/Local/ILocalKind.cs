@@ -19,6 +19,9 @@ internal interface ILocalKind
     /// <summary>Simulates the run, and returns its length in seconds; null if it fails.</summary>
     /// <param name="secondsMax">The run may be stopped once it has lasted this long.</param>
     double? MeasureSeconds(LocalJob job, double secondsMax);
+
+    /// <summary>Reports the job's ineffective settings, and returns what simulates it in a comparison of faults.</summary>
+    IFaultTrials OpenFaultTrials(LocalJob job, MessageSink messages, CancellationToken stop);
 }
 
 /// <summary>The kinds of run that a program can execute in its own process.</summary>
@@ -26,4 +29,11 @@ internal interface ILocalKind
 internal sealed class LocalKinds(params IReadOnlyList<ILocalKind> kinds)
 {
     public ILocalKind Find(ConfigSection root) => kinds.First(kind => kind.IsIn(root));
+
+    /// <inheritdoc cref="ILocalKind.OpenFaultTrials"/>
+    public IFaultTrials OpenFaultTrials(ComparedPolicy job, MessageSink messages, CancellationToken stop)
+    {
+        var local = new LocalJob(job.Path, job.Overrides);
+        return Find(local.LoadForSimulator()).OpenFaultTrials(local, messages, stop);
+    }
 }

@@ -44,6 +44,12 @@ internal sealed class LocalRounds(Func<ITrainingReview>? createReview = null) : 
         };
     }
 
+    public IFaultTrials OpenFaultTrials(LocalJob job, MessageSink messages, CancellationToken stop)
+    {
+        SimulationRunner.Prepare(job.File, job.Overrides, messages);
+        return new RoundFaultTrials(stop);
+    }
+
     public double? MeasureSeconds(LocalJob job, double secondsMax)
     {
         ScenarioOverrides given = job.Overrides;

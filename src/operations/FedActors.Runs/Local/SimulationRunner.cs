@@ -18,12 +18,17 @@ internal sealed class SimulationRunner(LocalKinds kinds, MessageSink messages) :
     /// <summary>Reads a scenario file and loads its data, which it first downloads if necessary.</summary>
     public static Scenario LoadScenario(string? path, ScenarioOverrides overrides, MessageSink messages)
     {
+        Prepare(path, overrides, messages);
+        return Scenario.Load(path, overrides);
+    }
+
+    /// <summary>Reports a scenario's ineffective settings, and downloads its data if necessary.</summary>
+    public static void Prepare(string? path, ScenarioOverrides overrides, MessageSink messages)
+    {
         SettingWarnings.Report(Scenario.Ineffective(path, overrides), messages);
         foreach (ScenarioRunOptions run in Scenario.ReadRuns(path, overrides))
         {
             DownloadedImages.Require(run.Options.Data, overrides.DataDirectory, messages);
         }
-
-        return Scenario.Load(path, overrides);
     }
 }

@@ -45,6 +45,12 @@ internal sealed class LocalStudies : ILocalKind
         return trial.Wait().Study is null ? null : trial.Simulated.Elapsed.TotalSeconds;
     }
 
+    public IFaultTrials OpenFaultTrials(LocalJob job, MessageSink messages, CancellationToken stop)
+    {
+        RefuseSeveralStudies(job.LoadForSimulator());
+        return new StudyFaultTrials(messages, stop);
+    }
+
     private static void RefuseSeveralStudies(ConfigSection root)
     {
         if (Array.Find(["concurrent.runs", "table"], root.HasValue) is { } setting)

@@ -1,5 +1,6 @@
 using FedActors.Analyses.SavedModels.AutoModels;
 using FedActors.Analyses.SavedModels.FormulaModels;
+using FedActors.Analyses.SiteModels;
 
 namespace FedActors.Runs.Tabular;
 
@@ -10,6 +11,9 @@ internal abstract class LocalStudyRun(MessageSink messages) : LocalRunHandle
 
     /// <summary>Null until the run has ended, and unless it has a model.</summary>
     public LocalSiteModels? SiteModels { get; private set; }
+
+    /// <summary>Receives the model file and all sites' rows, while their tables are still open.</summary>
+    public Action<byte[], IReadOnlyList<OwnRows>>? Inspect { get; init; }
 
     protected MessageSink Messages => messages;
 
@@ -107,7 +111,9 @@ internal abstract class LocalStudyRun(MessageSink messages) : LocalRunHandle
         bool hasModel = StudyModels.Find(estimates) is not null || FittedModelFile.Models(plan, estimates, run: null) is [_];
         if (hasModel && file.ListRows(estimates.Study) is [_, ..] rows)
         {
-            SiteModels = LocalSiteModels.Combine(options, WriteModel(stored), rows);
+            byte[] model = WriteModel(stored);
+            SiteModels = LocalSiteModels.Combine(options, model, rows);
+            Inspect?.Invoke(model, rows);
         }
 
         // The output of a private run has no figures outside its guarantee, and an analysis has no test rows.

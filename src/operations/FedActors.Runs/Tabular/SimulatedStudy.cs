@@ -6,6 +6,7 @@ internal sealed class SimulatedStudy(LocalJob job, ConfigSection root, MessageSi
     private ClusterOptions? _cluster;
     private SimulatedOutcome? _simulated;
     private Gathering? _gathering;
+    private List<string> _names = [];
 
     /// <summary>The virtual time and the traffic of the run.</summary>
     public SimulatedOutcome Simulated => _simulated ?? throw new InvalidOperationException("The run has not ended.");
@@ -14,18 +15,30 @@ internal sealed class SimulatedStudy(LocalJob job, ConfigSection root, MessageSi
 
     private int Regions => _cluster!.Regions;
 
+    /// <summary>Returns the sites as cues number them. A program has its own order, whereas a study sorts them by name.</summary>
+    public static string[] ListCueSites(LocalJob job, StudyFile file) =>
+        job.Overrides.Sites is [] ? [.. file.SiteNames] : [.. job.Overrides.Sites.Select(site => site.Name)];
+
+    /// <summary>Reads the machines and all stated faults.</summary>
+    public static ClusterOptions ReadWorld(LocalJob job, StudyFile file) =>
+        ScenarioReader.ReadForQueries(file.Root, file.Options, Scenario.FindDirectory(job.File))
+            with { Cues = job.Overrides.Cues };
+
+    /// <inheritdoc cref="ClusterOptions.ListEvents" path="/summary"/>
+    public FaultEvent[] ListEvents() =>
+        _cluster!.ListEvents(site => _names[site], round => PolicyTrials.FindStart(Simulated.Log, round));
+
     protected override StudyFile LoadTables()
     {
         var file = new StudyFile(root, job.Overrides, SettingPlace.Simulate, Messages);
         try
         {
-            // A program numbers its sites in its own order, and a study by their names.
-            Cue Renumber(Cue cue) => cue with { Site = file.SiteNames.IndexOf(job.NameSite(new ClientId(cue.Site))) };
-            _cluster = FleetReader.KeepAway(
-                ScenarioReader.ReadForQueries(root, file.Options, Scenario.FindDirectory(job.File)), file.Declining) with
-            {
-                Cues = [.. job.Overrides.Cues.Select(cue => cue.Kind == CueKind.KillLeader ? cue : Renumber(cue))],
-            };
+            string[] sites = ListCueSites(job, file);
+            Cue Renumber(Cue cue) =>
+                cue.Kind == CueKind.KillLeader ? cue : cue with { Site = file.SiteNames.IndexOf(sites[cue.Site]) };
+            ClusterOptions world = job.Overrides.ChooseFaults(ReadWorld(job, file));
+            _names = file.SiteNames;
+            _cluster = FleetReader.KeepAway(world, file.Declining) with { Cues = [.. world.Cues.Select(Renumber)] };
             return file;
         }
         catch
