@@ -143,8 +143,9 @@ internal sealed class NameFinder(IReadOnlyList<InitSite> sites, string[] setting
             options.Size is [] ? options with { Size = InitImages.ChooseSize(sites, options, keepsSingleSize: false) } : options;
         SiteTable Look(NodeOptions node)
         {
-            string folder = node.Federation.Data.Pictures.Directory!;
-            return SiteTable.Of(LabelledImages.Look(folder, options), LabelledImages.CountByClass(folder, options),
+            ImageOptions stated = node.Federation.Data.Pictures;
+            ImageOptions own = options with { Ignored = stated.Ignored, ConfirmedExamples = stated.ConfirmedExamples };
+            return SiteTable.Of(LabelledImages.Look(stated.Directory!, own), LabelledImages.CountByClass(stated.Directory!, own),
                 statesClasses: options.Classes is not [], node.Rules.CellMin);
         }
 

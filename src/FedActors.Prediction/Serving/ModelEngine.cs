@@ -108,7 +108,7 @@ internal sealed record ModelEngine(string Name, TableModel? Model)
         image.Add(written: []);
         try
         {
-            ImageFile.Read(file, shape, image.Encoded);
+            ImageFile.Read(file, shape, image.Encoded, Model.Schema.ImageDepth);
         }
         catch (Exception error) when (error is not OutOfMemoryException)
         {

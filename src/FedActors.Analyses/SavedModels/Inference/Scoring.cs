@@ -111,7 +111,10 @@ internal sealed class Scoring : IDisposable
         try
         {
             var images = new ImagePredictor(
-                schema.Picture!, schema.Label.Classes, request.Data, (pixels, scores) => scorer.Score(pixels, scores));
+                schema.Picture!, schema.Label.Classes, request.Data, (pixels, scores) => scorer.Score(pixels, scores))
+            {
+                Depth = schema.ImageDepth,
+            };
             return new Scoring(images, model.Card, InputKind.Image, request, scorer);
         }
         catch

@@ -190,6 +190,14 @@ internal static class ImageSettings
             .Protects(Source(DataSource.Declared))
         .List("spellings", SpellingsSetting.Entry, new Spelling("", ""), o => o.Spellings,
             "Maps this site's folder names to the run's class names, for example { katze = cat }.", SpellingsSetting.Read)
+        .Set("ignored", Texts, o => o.Ignored,
+            "Patterns for files that are no examples, such as [\"*_mask*\", \"*/masks/*\"]. They match the whole path within the "
+            + "image directory, in any case. * stands for any text, and ? for one character.")
+            .OmittedIfUsual()
+        .Set("confirmed-examples", Flag, o => o.ConfirmedExamples,
+            "Whether images that look like segmentation masks of other images are examples. If false, they stop the run with a "
+            + "question.")
+            .CountsNever()
         .Set("broken", OneOf<BrokenImages>(), o => o.Broken,
             "How to handle an unreadable image. skip: omit it and report its name. refuse: fail at startup.")
         .Set("test-share", Number(0, below: 1), o => o.TestShare,

@@ -1,3 +1,4 @@
+using System.Numerics;
 using Sdcb.SimdCodecs.Abstractions;
 using Sdcb.SimdCodecs.Jpeg;
 using Sdcb.SimdCodecs.Png;
@@ -56,12 +57,17 @@ internal static class ImageFile
         }
     }
 
+    /// <summary>Whether the file has more than 8 bits for a colour.</summary>
+    public static bool IsDeep(ReadOnlySpan<byte> file) => TryReadInfo(file, out ImageInfo info) && info.BitDepth > 8;
+
+    public static bool IsLossy(ReadOnlySpan<byte> file) => JpegImageDecoder.CanDecode(file);
+
     /// <summary>Reads an image file. Returns null on success, or the reason for the failure without a final full stop.</summary>
-    public static string? FlawOf(string path, PictureShape shape, Span<float> pixels)
+    public static string? FlawOf(string path, PictureShape shape, Span<float> pixels, ImageDepth depth = ImageDepth.Full)
     {
         try
         {
-            Read(File.ReadAllBytes(path), shape, pixels);
+            Read(File.ReadAllBytes(path), shape, pixels, depth);
             return null;
         }
         catch (Exception error) when (error is not OutOfMemoryException)
@@ -73,33 +79,38 @@ internal static class ImageFile
     /// <summary>
     /// Decodes an image, applying its stored orientation and compositing transparent pixels onto a white background.
     /// </summary>
-    /// <param name="pixels">Receives the pixel values, each in [0, 1].</param>
-    public static void Read(ReadOnlySpan<byte> file, PictureShape shape, Span<float> pixels)
+    /// <param name="pixels">Receives the pixel values, each in [0, 1]. White is 1 at every depth.</param>
+    public static void Read(ReadOnlySpan<byte> file, PictureShape shape, Span<float> pixels, ImageDepth depth = ImageDepth.Full)
     {
         (int height, int width) = SizeOf(file);
+        bool isDeep = depth == ImageDepth.Full && IsDeep(file);
+        PixelFormat format = isDeep ? PixelFormat.Rgba64 : PixelFormat.Rgba32;
 
         // A large folder is decoded in every epoch, and new buffers for each image would pile up as garbage.
-        using IMemoryOwner<byte> decoded = MemoryPool<byte>.Shared.Rent(Colours * height * width);
+        using IMemoryOwner<byte> decoded = MemoryPool<byte>.Shared.Rent(format.BytesPerPixel * height * width);
         using IMemoryOwner<float> converted = MemoryPool<float>.Shared.Rent(height * width);
-        Span<byte> colours = decoded.Memory.Span[..(Colours * height * width)];
+        Span<byte> colours = decoded.Memory.Span[..(format.BytesPerPixel * height * width)];
         if (PngImageDecoder.CanDecode(file))
         {
-            Decode<PngImageDecoder>(file, colours);
+            Decode<PngImageDecoder>(file, colours, format);
         }
         else
         {
-            Decode<JpegImageDecoder>(file, colours);
+            Decode<JpegImageDecoder>(file, colours, format);
         }
 
         (ImageResizer Rows, ImageResizer Columns)? scale = (height, width) == (shape.Height, shape.Width) ? null : (new ImageResizer(width, shape.Width), new ImageResizer(height, shape.Height));
         Span<float> plane = converted.Memory.Span[..(height * width)];
         for (int channel = 0; channel < shape.Channels; channel++)
         {
-            for (int i = 0; i < plane.Length; i++)
+            int? colour = shape.Channels == 1 ? null : channel;
+            if (isDeep)
             {
-                ReadOnlySpan<byte> pixel = colours.Slice(Colours * i, Colours);
-                float value = shape.Channels == 1 ? (0.299f * pixel[0]) + (0.587f * pixel[1]) + (0.114f * pixel[2]) : pixel[channel];
-                plane[i] = (255 - ((255 - value) * pixel[3] / 255)) / 255;
+                ReadPlane<ushort>(MemoryMarshal.Cast<byte, ushort>(colours), colour, plane);
+            }
+            else
+            {
+                ReadPlane<byte>(colours, colour, plane);
             }
 
             Span<float> into = pixels.Slice(channel * shape.Height * shape.Width, shape.Height * shape.Width);
@@ -122,6 +133,22 @@ internal static class ImageFile
         }
     }
 
+    /// <param name="colour">Null for the brightness.</param>
+    private static void ReadPlane<TSample>(ReadOnlySpan<TSample> samples, int? colour, Span<float> plane)
+        where TSample : IBinaryInteger<TSample>
+    {
+        static float Widen(TSample sample) => float.CreateTruncating(sample);
+        float white = Widen(TSample.AllBitsSet);
+        for (int i = 0; i < plane.Length; i++)
+        {
+            ReadOnlySpan<TSample> pixel = samples.Slice(Colours * i, Colours);
+            float value = colour is { } one
+                ? Widen(pixel[one])
+                : (0.299f * Widen(pixel[0])) + (0.587f * Widen(pixel[1])) + (0.114f * Widen(pixel[2]));
+            plane[i] = (white - ((white - value) * Widen(pixel[3]) / white)) / white;
+        }
+    }
+
     private static bool TryReadInfo(ReadOnlySpan<byte> file, out ImageInfo info)
     {
         info = default;
@@ -129,14 +156,14 @@ internal static class ImageFile
             : JpegImageDecoder.CanDecode(file) && JpegImageDecoder.TryReadInfo(file, out info);
     }
 
-    private static void Decode<TDecoder>(ReadOnlySpan<byte> file, Span<byte> colours)
+    private static void Decode<TDecoder>(ReadOnlySpan<byte> file, Span<byte> colours, PixelFormat format)
         where TDecoder : IImageDecoder
     {
-        if (!TDecoder.TryDecodeInto(file, colours, 0, PixelFormat.Rgba32, Upright, CancellationToken.None))
+        if (!TDecoder.TryDecodeInto(file, colours, 0, format, Upright, CancellationToken.None))
         {
             // Decode is called only so that it throws an exception with the reason for the failure.
             using IDecodedImage _ = TDecoder.Decode(file, Upright, CancellationToken.None);
-            throw new InvalidDataException("it does not have 8 bits per colour channel");
+            throw new InvalidDataException("it does not have 8 or 16 bits per colour channel");
         }
     }
 }

@@ -1,3 +1,5 @@
+using System.IO.Enumeration;
+
 namespace FedActors.Data.Images;
 
 /// <summary>Lists a site's image files and their classes without decoding the images.</summary>
@@ -9,12 +11,15 @@ internal sealed class ImageFolder
     private static readonly string[] TrainNames = ["train", "training"], TestNames = ["test", "testing", "val", "valid", "validation"];
 
     private readonly List<string> _notes = [];
+    private readonly ImageOptions _options;
+    private readonly string _trainFolder, _testFolder;
 
     private ImageFolder(string directory, ImageOptions options)
     {
-        Directory = directory;
+        (Directory, _options) = (directory, options);
         string train = Part(directory, TrainNames) ?? directory;
         string? test = train == directory ? null : Part(directory, TestNames);
+        (_trainFolder, _testFolder) = (train, test ?? train);
         (string Path, string Class)[] trained = [.. Files(train)], tested = test is null ? [] : [.. Files(test)];
         Classes = options.Classes.Count > 0 ? options.Classes : Names(trained.Concat(tested).Select(file => NameOf(file.Class, options)));
         Train = Known(trained, options);
@@ -58,6 +63,24 @@ internal sealed class ImageFolder
         }
     }
 
+    /// <summary>Opens a folder unless its owner must first say whether some of its images are masks.</summary>
+    /// <exception cref="MalformedInputException">It has no images, or seems to have masks.</exception>
+    public static ImageFolder OpenWithoutMasks(string directory, ImageOptions options)
+    {
+        // Masks can have another size than their images, and are then the better explanation.
+        ImageFolder folder = Open(directory, options.Size is [] ? options with { Size = [1, 1] } : options);
+        if (!options.ConfirmedExamples && folder.FindMasks() is { } masks)
+        {
+            throw new MalformedInputException(directory, masks.Question);
+        }
+
+        return options.Size is [] ? Open(directory, options) : folder;
+    }
+
+    /// <summary>Returns a file's path within the site's folder, as <see cref="ImageOptions.Ignored"/> sees it.</summary>
+    public static string Shorten(string directory, string file) =>
+        Path.GetRelativePath(directory, file).Replace(Path.DirectorySeparatorChar, '/');
+
     /// <summary>Returns the height and width of each readable image that <see cref="Open"/> lists.</summary>
     public static IEnumerable<(int Height, int Width)> SizesIn(string directory, ImageOptions options) =>
         // Any stated size prevents the error for images of different sizes.
@@ -91,7 +114,7 @@ internal sealed class ImageFolder
         var others = new List<string>();
         foreach (string folder in System.IO.Directory.EnumerateDirectories(part).Where(IsShown).Order(StringComparer.Ordinal))
         {
-            foreach (string file in FilesBelow(folder))
+            foreach (string file in FilesBelow(folder).Where(file => !IsIgnored(file)))
             {
                 if (ImageFile.IsPicture(file))
                 {
@@ -108,6 +131,12 @@ internal sealed class ImageFolder
         Say([.. System.IO.Directory.EnumerateFiles(part).Where(file => IsShown(file) && ImageFile.IsPicture(file)).Order(StringComparer.Ordinal)],
             "not in a class folder");
     }
+
+    private bool IsIgnored(string file) =>
+        _options.Ignored.Any(pattern => FileSystemName.MatchesSimpleExpression(pattern, Shorten(Directory, file)));
+
+    private FoundMasks? FindMasks() => new MaskSearch(
+        Directory, [(_trainFolder, Train.Select(file => file.Path)), (_testFolder, Test.Select(file => file.Path))]).Find();
 
     private void Say(List<string> files, string why)
     {

@@ -14,6 +14,12 @@ internal sealed record ImageOptions
 
     public IReadOnlyList<Spelling> Spellings { get; init; } = [];
 
+    /// <summary>Patterns for the paths of files that are no examples.</summary>
+    public IReadOnlyList<string> Ignored { get; init; } = [];
+
+    /// <summary>Whether the site has confirmed that the images which look like masks are examples.</summary>
+    public bool ConfirmedExamples { get; init; }
+
     public BrokenImages Broken { get; init; }
 
     public double TestShare { get; init; } = 0.1;

@@ -33,7 +33,7 @@ internal sealed record LabelledImages(ExampleSet Train, ExampleSet? Test, IReadO
             return SchemaOf(cifar.ShapeFor(options), options.Classes.Count > 0 ? options.Classes : cifar.Names());
         }
 
-        ImageFolder folder = ImageFolder.Open(directory, options);
+        ImageFolder folder = ImageFolder.OpenWithoutMasks(directory, options);
         return SchemaOf(folder.Shape, folder.Classes);
     }
 
@@ -63,12 +63,13 @@ internal sealed record LabelledImages(ExampleSet Train, ExampleSet? Test, IReadO
             return cifar.Read(options);
         }
 
-        ImageFolder folder = ImageFolder.Open(directory, options);
+        ImageFolder folder = ImageFolder.OpenWithoutMasks(directory, options);
         var broken = new ConcurrentDictionary<string, string>();
         long bytes = sizeof(float) * (long)folder.Shape.Length * (folder.Train.Count + folder.Test.Count);
         ImageStore? store = bytes > cacheBytes / Copies ? new(folder, options.Broken, threadsMax, cacheBytes) : null;
-        ExampleSet train = Load(folder, folder.Train, threadsMax, store, broken);
-        ExampleSet test = Load(folder, folder.Test, threadsMax, store, broken);
+        var shades = new ShadeRange();
+        ExampleSet train = Load(folder, folder.Train, threadsMax, store, broken, shades);
+        ExampleSet test = Load(folder, folder.Test, threadsMax, store, broken, shades);
         KeyValuePair<string, string>[] flaws = [.. broken.OrderBy(file => file.Key, StringComparer.Ordinal)];
         if (flaws.Length > 0 && (options.Broken == BrokenImages.Refuse || train.Count == 0))
         {
@@ -81,7 +82,7 @@ internal sealed record LabelledImages(ExampleSet Train, ExampleSet? Test, IReadO
         return new LabelledImages(train, test.Count > 0 ? test : null, folder.Classes,
         [
             $"{directory}: {train.Count} images{tested} of {folder.Shape} in {folder.Classes.Count} classes "
-            + $"({ImageFolder.Some(folder.Classes)})", .. folder.Notes,
+            + $"({ImageFolder.Some(folder.Classes)})", .. folder.Notes, .. shades.Describe(),
         ])
         {
             Warnings = [.. DescribeFlaws(directory, flaws)],
@@ -105,7 +106,7 @@ internal sealed record LabelledImages(ExampleSet Train, ExampleSet? Test, IReadO
     /// <param name="store">Null to hold the images in memory.</param>
     private static ExampleSet Load(
         ImageFolder folder, IReadOnlyList<(string Path, int Class)> files, int threadsMax, ImageStore? store,
-        ConcurrentDictionary<string, string> broken)
+        ConcurrentDictionary<string, string> broken, ShadeRange shades)
     {
         PictureShape shape = folder.Shape;
         var held = new float[store is null ? files.Count * shape.Length : 0];
@@ -119,8 +120,11 @@ internal sealed record LabelledImages(ExampleSet Train, ExampleSet? Test, IReadO
                 if (ImageFile.FlawOf(files[i].Path, shape, pixels) is { } flaw)
                 {
                     broken[files[i].Path] = flaw;
+                    continue;
                 }
-                else if (store is not null)
+
+                shades.Add(files[i].Path, pixels);
+                if (store is not null)
                 {
                     stored[i] = store.Add(files[i].Path, files[i].Class, pixels);
                 }

@@ -16,6 +16,9 @@ internal sealed record Schema
     /// <summary>The shape of the examples if they are images; null for tables.</summary>
     public PictureShape? Picture { get; init; }
 
+    /// <summary>It is not serialised with the schema, because only an older model file lacks the full depth.</summary>
+    public ImageDepth ImageDepth { get; init; }
+
     /// <summary>Known columns that are not used as features, such as patient names and identifiers.</summary>
     public IReadOnlyList<string> Ignored { get; init; } = [];
 

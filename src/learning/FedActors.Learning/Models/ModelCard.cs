@@ -10,7 +10,7 @@ internal sealed record ModelCard
     private const string CodeNote = "code", PartialNote = "partial", PrivacyNote = "privacy", SettingsNote = "fedactors.settings";
     private const string RunNote = "run", RoundNote = "round", ArchitectureNote = "fedactors.model", SchemaNote = "fedactors.schema";
     private const string SplitNote = "fedactors.split", NonNegativeNote = "non-negative", BatchNote = "fedactors.batch-size";
-    private const string StatisticsNote = "needs-site-statistics";
+    private const string StatisticsNote = "needs-site-statistics", DepthNote = "fedactors.image-depth";
 
     public string? RunId { get; init; }
 
@@ -63,6 +63,7 @@ internal sealed record ModelCard
             (StatisticsNote, NeedsSiteStatistics ? "true" : null),
             (SettingsNote, Settings),
             (BatchNote, BatchSize > 0 ? BatchSize.ToString(CultureInfo.InvariantCulture) : null),
+            (DepthNote, Schema is { Picture: not null, ImageDepth: ImageDepth.Full } ? "full" : null),
             (SplitNote, Split?.Settings),
             (ArchitectureNote, Architecture?.ToJson()),
             (SchemaNote, Schema is null ? null : SchemaJson.Write(Schema)),
@@ -86,7 +87,7 @@ internal sealed record ModelCard
         BatchSize = int.TryParse(notes.GetValueOrDefault(BatchNote), CultureInfo.InvariantCulture, out int rows) ? rows : 0,
         Round = int.TryParse(notes.GetValueOrDefault(RoundNote), CultureInfo.InvariantCulture, out int round) ? round : null,
         Architecture = notes.TryGetValue(ArchitectureNote, out string? architecture) ? ModelArchitecture.Read(architecture, source) : null,
-        Schema = notes.TryGetValue(SchemaNote, out string? schema) ? SchemaJson.Read(schema, source) : null,
+        Schema = ReadSchema(notes, source),
     };
 
     /// <summary>
@@ -120,7 +121,7 @@ internal sealed record ModelCard
     /// Whether a metadata entry is machine-readable JSON that belongs to the model card, as opposed to text for users.
     /// </summary>
     public static bool IsOnCard(string note) =>
-        note is ArchitectureNote or SchemaNote or SettingsNote or SplitNote or BatchNote || TensorRoles.IsNote(note);
+        note is ArchitectureNote or SchemaNote or SettingsNote or SplitNote or BatchNote or DepthNote || TensorRoles.IsNote(note);
 
     /// <summary>Atomically copies a model file, replacing its metadata with this model card.</summary>
     /// <param name="model">A safetensors file.</param>
@@ -131,6 +132,13 @@ internal sealed record ModelCard
     {
         using var file = new FileStream(model, FileMode.Open, FileAccess.Read, FileShare.Read | FileShare.Delete);
         SafetensorsNotes.Rewrite(file, destination, ToNotes(), model);
+    }
+
+    private static Schema? ReadSchema(IReadOnlyDictionary<string, string> notes, string source)
+    {
+        Schema? schema = notes.TryGetValue(SchemaNote, out string? json) ? SchemaJson.Read(json, source) : null;
+        bool lacksDepth = schema is { Picture: not null } && !notes.ContainsKey(DepthNote);
+        return lacksDepth ? schema! with { ImageDepth = ImageDepth.HighByte } : schema;
     }
 
     private static string RequireObject(string json, string source)

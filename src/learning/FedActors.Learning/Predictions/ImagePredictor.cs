@@ -35,6 +35,8 @@ internal sealed class ImagePredictor : IPredictor
     /// <summary>Whether all examples are scored together, because each prediction depends on the others.</summary>
     public bool IsOneBlock { get; init; }
 
+    public required ImageDepth Depth { get; init; }
+
     public long Rows { get; private set; }
 
     public long Unscored { get; private set; }
@@ -51,7 +53,8 @@ internal sealed class ImagePredictor : IPredictor
             var pixels = new float[block.Length * _shape.Length];
             var scores = new double[block.Length * classes];
             var flaws = new string?[block.Length];
-            new PoolRangeRunner(Environment.ProcessorCount).Run(block.Length, i => flaws[i] = ImageFile.FlawOf(block[i], _shape, pixels.AsSpan(i * _shape.Length, _shape.Length)));
+            new PoolRangeRunner(Environment.ProcessorCount).Run(block.Length, i =>
+                flaws[i] = ImageFile.FlawOf(block[i], _shape, pixels.AsSpan(i * _shape.Length, _shape.Length), Depth));
             _score(pixels, scores);
             for (int i = 0; i < block.Length; i++)
             {

@@ -12,7 +12,10 @@ internal static class NetworkInputs
         Schema schema = network.Schema;
         if (schema.Picture is { } shape)
         {
-            return new ImagePredictor(shape, schema.Label.Classes, path, network.Score) { IsOneBlock = network.MixesRows };
+            return new ImagePredictor(shape, schema.Label.Classes, path, network.Score)
+            {
+                IsOneBlock = network.MixesRows, Depth = schema.ImageDepth,
+            };
         }
 
         double[] Score(InputBlock rows)
