@@ -39,6 +39,10 @@ internal sealed record SiteShare(
     [JsonIgnore]
     public SiteEvent? State => Events?.LastOrDefault(each => each.IsCurrent);
 
+    /// <summary>Whether this round is the first one that an event of this kind has affected.</summary>
+    public bool Begins(IncidentKind kind, int round) =>
+        Events?.Any(each => each.Kind == kind && each.FirstRound == round) == true;
+
     /// <inheritdoc cref="Incident.ExplainOverdue"/>
     public IncidentKind ExplainOverdue(int round) => Incident.ExplainOverdue(
         [.. (Events ?? []).Select(each => new Incident(each.Cause, each.FirstRound, each.LastRound))], round);

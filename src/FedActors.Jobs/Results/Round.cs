@@ -56,6 +56,7 @@ public sealed class Round
     public IReadOnlyList<string> Silent { get; init; } = [];
 
     /// <summary>The sites that were lost during the round, or declined their task.</summary>
+    /// <remarks>The run's result adds those that were lost since the previous round, and so got no task.</remarks>
     public IReadOnlyList<string> Dropouts { get; init; } = [];
 
     /// <summary>The sites whose updates were invalid.</summary>
@@ -63,20 +64,24 @@ public sealed class Round
 
     internal DateTimeOffset ClosedAt => _row!.ClosedAt;
 
-    /// <summary>Moves the sites that missed the deadline to the lists of their causes.</summary>
+    /// <summary>Lists the sites that missed the deadline, or whose outage began with this round, by their causes.</summary>
     internal Round Correct(IReadOnlyDictionary<string, SiteShare> sites)
     {
-        if (_row is null || Stragglers is [])
+        if (_row?.Sites is null)
         {
             return this;
         }
 
         ILookup<IncidentKind, string> overdue =
             Stragglers.ToLookup(site => sites.GetValueOrDefault(site)?.ExplainOverdue(Number) ?? IncidentKind.Straggler);
+        HashSet<string> listed = [.. Contributors, .. Stragglers, .. Dropouts, .. Refused];
+        IEnumerable<string> ListUnasked(IncidentKind kind) => sites.Values
+            .Where(site => !listed.Contains(site.Name) && site.Begins(kind, Number)).Select(site => site.Name);
         return new Round(_row)
         {
-            Metrics = Metrics, Stragglers = [.. overdue[IncidentKind.Straggler]], Silent = [.. overdue[IncidentKind.Silent]],
-            Dropouts = [.. Dropouts, .. overdue[IncidentKind.Dropout]],
+            Metrics = Metrics, Stragglers = [.. overdue[IncidentKind.Straggler]],
+            Silent = [.. overdue[IncidentKind.Silent], .. ListUnasked(IncidentKind.Silent)],
+            Dropouts = [.. Dropouts, .. overdue[IncidentKind.Dropout], .. ListUnasked(IncidentKind.Dropout)],
         };
     }
 

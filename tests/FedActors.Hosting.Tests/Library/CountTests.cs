@@ -44,6 +44,43 @@ public sealed class CountTests : LibraryTest
             && finding.Message.Contains($"missed {result.Sites[4].RoundsMissed} of 14 rounds, because it was absent"));
     }
 
+    [Theory]
+    [InlineData(2, false)]
+    [InlineData(8, false)]
+    [InlineData(8, true)]
+    public async Task A_newcomer_joins_in_the_first_round_that_asks_it(int round, bool isMasked)
+    {
+        Site[] sites = [.. Patient.DrawSites(), Site.From("west", Patient.Draw(7)).Joins(round)];
+
+        RunResult result = await SimulateAsync(Mortality with { Rounds = 10, Masked = isMasked }, sites);
+
+        SiteParticipation west = result.Sites.Single(site => site.Name == "west");
+        Assert.Equal(round, result.Rounds.First(each => each.Contributors.Contains("west")).Number);
+        Assert.Equal(("joined", round), (Assert.Single(west.Incidents).Kind, west.Incidents[0].FirstRound));
+        Assert.Equal((11 - round, 0), (west.RoundsCounted, west.RoundsMissed));
+    }
+
+    [Theory]
+    [InlineData(0.02)]
+    [InlineData(0.5)]
+    [InlineData(0.98)]
+    public async Task A_site_that_dies_at_any_moment_is_a_dropout_of_the_first_round_that_lacks_it(double share)
+    {
+        Site[] sites = [.. Patient.DrawSites(), Site.From("west", Patient.Draw(7)).With("node.emulate.overhead", "2s")];
+        Job job = Mortality with { Rounds = 12, Masked = false, Deadline = TimeSpan.FromSeconds(30) };
+        RunResult calm = await SimulateAsync(job, sites);
+        TimeSpan start = calm.Rounds.Take(2).Aggregate(TimeSpan.Zero, (sum, round) => sum + round.Duration);
+        sites[1] = sites[1].DropsOut(start + (share * calm.Round(3).Duration));
+
+        RunResult result = await SimulateAsync(job, sites);
+
+        SiteParticipation south = result.Sites.Single(site => site.Name == "south");
+        int first = result.Rounds.First(round => !round.Contributors.Contains("south")).Number;
+        Assert.Equal(first, Assert.Single(result.Rounds, round => round.Dropouts.Contains("south")).Number);
+        Assert.Equal(("dropout", first), (Assert.Single(south.Incidents).Kind, south.Incidents[0].FirstRound));
+        Assert.Equal(13 - first, south.RoundsMissed);
+    }
+
     /// <summary>Returns a site's cell from each table of the page that has the column.</summary>
     private static IEnumerable<string> ReadCells(string page, string site, string column) =>
         from table in Regex.Matches(page, "<table>.*?</table>", RegexOptions.Singleline)

@@ -23,13 +23,15 @@ internal sealed class IncidentBook(Dictionary<int, IReadOnlyList<Incident>>? sto
 
     // The round that is in progress or comes next.
     private int _round = committed + 1;
-    private bool _isRoundOpen;
 
     /// <summary>Called when an incident that may explain a missed round begins, gets another cause or ends.</summary>
     public Action<ClientId, Incident>? Changed { get; set; }
 
+    /// <summary>Whether a round has sent its tasks, and is not committed yet.</summary>
+    public bool IsRoundOpen { get; private set; }
+
     /// <summary>The last round that has sent its tasks.</summary>
-    private int LastBegun => _isRoundOpen ? _round : _round - 1;
+    private int LastBegun => IsRoundOpen ? _round : _round - 1;
 
     public IReadOnlyList<Incident> List(ClientId site) => _incidents.GetValueOrDefault(site.Value) ?? [];
 
@@ -93,6 +95,15 @@ internal sealed class IncidentBook(Dictionary<int, IReadOnlyList<Incident>>? sto
         }
     }
 
+    /// <summary>Dates a join from the next round, because the round in which the site arrived has ended without it.</summary>
+    public void PostponeJoin(ClientId site)
+    {
+        if (List(site) is [{ Cause: IncidentCause.Newcomer } first, ..] all)
+        {
+            Store(site, [first with { FirstRound = _round, LastRound = _round }, .. all.Skip(1)]);
+        }
+    }
+
     private static IncidentCause Explain(Departure departure) => departure switch
     {
         Departure.Goodbye => IncidentCause.Goodbye,
@@ -111,7 +122,7 @@ internal sealed class IncidentBook(Dictionary<int, IReadOnlyList<Incident>>? sto
 
     private void OnStarted(RoundPlan plan)
     {
-        (_round, _isRoundOpen) = (plan.Round.Value, true);
+        (_round, IsRoundOpen) = (plan.Round.Value, true);
         _starts.Enqueue((_round, plan.StartedAt));
         if (_starts.Count > StartsMax)
         {
@@ -199,7 +210,7 @@ internal sealed class IncidentBook(Dictionary<int, IReadOnlyList<Incident>>? sto
     private void OnCommitted(RoundRecord record)
     {
         int round = record.Round.Value;
-        (_round, _isRoundOpen) = (round + 1, false);
+        (_round, IsRoundOpen) = (round + 1, false);
         if (_incidents.Count == 0)
         {
             return;

@@ -16,7 +16,7 @@ internal sealed class SiteTracker
     private readonly HashSet<ClientId> _unreturned = [];
     private Instant? _firstJoinAt;
 
-    // The sites that have arrived during the first round. They are newcomers if that round does not take them in.
+    // The sites that have arrived during the open round. If that round does not take them in, they join in the next one.
     private readonly HashSet<ClientId> _arrivals = [];
     private int _selected, _members;
     private bool _hasSeenAttempt;
@@ -91,7 +91,7 @@ internal sealed class SiteTracker
         Incidents.Hear(happened);
         if (happened is RunEvent.RoundCommitted { Record: { IsRegrouping: false } record } && _arrivals.Count > 0)
         {
-            _arrivals.Except(record.Cohort).ToList().ForEach(NoteNewcomer);
+            _arrivals.Except(record.Cohort).ToList().ForEach(Fleet.Rounds > 1 ? Incidents.PostponeJoin : NoteNewcomer);
             _arrivals.Clear();
         }
     }
@@ -184,7 +184,8 @@ internal sealed class SiteTracker
         {
             NoteNewcomer(client);
         }
-        else if (_arrivals.Count < SitesMax)
+
+        if ((Fleet.Rounds == 0 || Incidents.IsRoundOpen) && _arrivals.Count < SitesMax)
         {
             _arrivals.Add(client);
         }
@@ -268,7 +269,7 @@ internal sealed class SiteTracker
         SlotOutcome outcome = ended.Task.IsCalledOff ? SlotOutcome.GoesOn : ended.Outcome;
         (site.Outcome, site.WasTransferring) = (outcome, ended.Task.WasTransferring);
         site.Estimate.Limit = ended.Task.Limit ?? site.Estimate.Limit;
-        site.Estimate.LacksMemory = ended.Task.LacksMemory || (site.Estimate.LacksMemory && ended.Task.Steps == 0);
+        site.Estimate.LacksMemory |= ended.Task.LacksMemory;
         if (ended.Task.MayArrive)
         {
             site.Abandon(now);
