@@ -23,6 +23,28 @@ public sealed class SmallClientTests : ClientMachineCase
         Assert.Equal(ClientPhase.Fetching, Machine.Phase);
     }
 
+    [Fact]
+    public void A_node_that_could_not_train_tries_again_after_growing_waits()
+    {
+        InPhase(ClientPhase.Training);
+        var shortage = new ClientInput.TrainingFailed(KeyOf(1), "no room") { Failure = NodeFailure.TrainingMemory };
+        Step(shortage);
+        List<int> tried = [];
+
+        for (int round = 2; round <= 100; round++)
+        {
+            Task(round);
+            if (Machine.Phase == ClientPhase.Fetching)
+            {
+                tried.Add(round);
+                Fetched(round);
+                Step(shortage with { Key = KeyOf(round) });
+            }
+        }
+
+        Assert.Equal([3, 6, 12, 24, 48, 80], tried);
+    }
+
     [Theory]
     [InlineData("plain", true)]
     [InlineData("client-level privacy", false)]

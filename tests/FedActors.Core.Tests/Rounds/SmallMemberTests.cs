@@ -88,17 +88,28 @@ public sealed class SmallMemberTests
     }
 
     [Fact]
-    public void A_sampled_cohort_prefers_the_sites_that_can_train()
+    public void A_sampled_cohort_prefers_the_sites_that_can_train_and_seldom_tries_the_others()
     {
-        RunDriver run = new RunDriver(Samples.Options with { CohortSize = 2, MembersMin = 3 }).Start().Joins(0, 1, 2);
-        (int unable, int able) = (run.Cohort[0], run.Cohort[1]);
-        LackMemory(run, unable).Delivers(able).Closed().Journal(CommitOutcome.Committed);
+        var run = new RunDriver(Samples.Options with { CohortSize = 2, MembersMin = 3, RoundsMax = 40 });
+        run.Start().Joins(0, 1, 2);
+        int unable = run.Cohort[0];
+        List<int> tried = [];
 
-        for (int round = 2; round < 10; round++)
+        for (int round = 1; round < 40; round++)
         {
-            Assert.DoesNotContain(unable, run.Cohort);
-            run.Completes();
+            if (!run.Cohort.Contains(unable))
+            {
+                run.Completes();
+                continue;
+            }
+
+            tried.Add(round);
+            int able = run.Cohort.Single(site => site != unable);
+            LackMemory(run, unable).Delivers(able).Closed().Journal(CommitOutcome.Committed);
         }
+
+        Assert.InRange(tried.Count, 3, 5);
+        Assert.All(tried.Zip(tried.Skip(1)), pair => Assert.InRange(pair.Second - pair.First, Math.Max(2, pair.First), 40));
     }
 
     private static RunDriver LackMemory(RunDriver run, int client) =>

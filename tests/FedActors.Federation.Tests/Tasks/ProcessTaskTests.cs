@@ -69,8 +69,6 @@ public sealed class ProcessTaskTests : IDisposable
         var log = new List<string>();
         processes!.Troubled = log.Add;
 
-        // A site whose very first task does not fit its memory declines to train instead.
-        Assert.IsType<TrainingOutcome.Trained>(Train(task, round: 3));
         TrainingOutcome first = Train(task, round: 1), second = Train(task, round: 2);
 
         string told = Assert.IsType<TrainingOutcome.Failed>(first).Reason;

@@ -37,7 +37,7 @@ public sealed class DeviceTests : LibraryTest
 
         string[] lowered = [.. Log.Warnings.Where(line => line.Contains("ran out of memory"))];
         Assert.Equal(batch is null ? 0 : 1, lowered.Length);
-        Assert.All(lowered, line => Assert.Contains($"trainer.batch-max = {batch} ", line));
+        Assert.All(lowered, line => Assert.Matches($"trainer of south .* trainer.batch-max = {batch} ", line));
         Assert.All(result.Rounds, round => Assert.Contains("south", round.Contributors));
     }
 
@@ -66,6 +66,24 @@ public sealed class DeviceTests : LibraryTest
         SiteContribution gave = result.Sites.Single(site => site.Name == "south").Gave[0];
         Assert.Equal((kind, "memory"), (gave.Kind, gave.Cause));
         Assert.DoesNotContain(result.Findings, each => each.Kind == "node-failed");
+    }
+
+    [Theory]
+    [InlineData(3, false)]
+    [InlineData(3, true)]
+    [InlineData(2, false)]
+    public async Task A_site_whose_first_task_lacked_memory_trains_again_later(int cohort, bool isMasked)
+    {
+        Job job = Job.Train<ShortAtFirst>().With("training.automatic", false).With("run.uploads-min", 2)
+            with { Rounds = 12, Masked = isMasked };
+        ShortAtFirst.FirstRound = null;
+
+        RunResult result = await SimulateAsync(cohort == 3 ? job : job.With("run.cohort", cohort), DrawSites(south => south));
+
+        SiteParticipation south = result.Sites.Single(site => site.Name == "south");
+        Assert.DoesNotContain("south", result.Round(ShortAtFirst.FirstRound!.Value).Contributors);
+        Assert.InRange(south.RoundsCounted, cohort == 3 ? 10 : 2, 10);
+        Assert.Equal("whole-tasks", south.Gave[0].Kind);
     }
 
     [Fact]
@@ -212,5 +230,21 @@ public sealed class TrainsWide : TorchTrainer<Wide>
             task.Backward(functional.cross_entropy(module.call(batch["data"]), batch["label"]));
             adam.step();
         }
+    }
+}
+
+/// <summary>The site "south" lacks memory throughout the first round that asks it.</summary>
+public sealed class ShortAtFirst : TorchTrainer<Wide>
+{
+    public static int? FirstRound { get; set; }
+
+    public override void Train(Wide module, SiteTask task)
+    {
+        if (task.Site == "south" && (FirstRound ??= task.Round) == task.Round)
+        {
+            throw new InsufficientMemoryException();
+        }
+
+        new TrainsWide().Train(module, task);
     }
 }

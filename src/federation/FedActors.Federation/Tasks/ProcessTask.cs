@@ -75,6 +75,7 @@ internal static class ProcessTask
             Rounds = () => options.Run.RoundsMax,
             Stated = options.StatedTraining,
         };
+        processes.FindKnownName = site => options.Rehearsed.ElementAtOrDefault(site)?.Name;
         processes.Limits.FindStated = site => (options.Rehearsed.ElementAtOrDefault(site)?.Own ?? options).Trainer.BatchMax;
         try
         {

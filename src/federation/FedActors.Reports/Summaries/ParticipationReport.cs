@@ -227,7 +227,7 @@ internal sealed class ParticipationReport(FleetEstimate fleet, RunOptions run, F
     /// <summary>Returns why a site is missing from most rounds.</summary>
     private Cause FindCause(SiteShare share, SiteEstimate site) => site switch
     {
-        { LacksMemory: true } => Cause.Memory,
+        { LacksMemory: true } when site.Counted == site.CountedSums || site.Refused >= site.Late + site.Absent => Cause.Memory,
         _ when site.Late >= Math.Max(site.Absent, site.Refused) => Cause.Slowness,
         { Limit.Layers: not null } when run.HidesUpdates && site.Absent < site.Refused => Cause.Masks,
         _ when FindFailure(share.Name) is not null => Cause.Failure,
@@ -263,7 +263,7 @@ internal sealed class ParticipationReport(FleetEstimate fleet, RunOptions run, F
     private static int CountMissed(IEnumerable<SiteEvent> events, int lastRound) => events.Sum(each => each.Cause switch
     {
         IncidentCause.Slow => 0,
-        IncidentCause.Newcomer => Math.Min(each.FirstRound, lastRound),
+        IncidentCause.Newcomer => Math.Min(each.FirstRound - 1, lastRound),
         _ => Math.Max(0, Math.Min(each.LastRound, lastRound) - each.FirstRound + 1),
     });
 
@@ -276,7 +276,7 @@ internal sealed class ParticipationReport(FleetEstimate fleet, RunOptions run, F
         Cause.Outage => isBack ? "Its node was not restarted, so check the site's network, and whether its machine was paused."
             : "Check the site's network, and that its machine is running.",
         Cause.Objection or Cause.Failure => "Ask the site's steward; the node's log has the details.",
-        Cause.Memory => "To include it, give its trainer more memory, and restart its node.",
+        Cause.Memory => "To include it, give its trainer more memory.",
         Cause.Masks => "To include it, give its trainer more memory, or let the other sites permit own-sums.",
         Cause.Refusal => "The log has the reason for each refusal.",
         _ when run.Versions is not null => "To count it more often, use run.mode = rounds with run.deadline = auto.",

@@ -13,6 +13,7 @@ internal sealed class Scenario
         Cluster = FleetReader.Place(FleetReader.KeepAway(cluster, task.Declining) with { PermitsOwnSums = permits }, task.Centres,
             options.Rehearsed is [] ? task.SiteNames : [.. options.Rehearsed.Select(site => site.Name)]);
         Federated = task;
+        task.Processes?.FindKnownName = NameOf;
         task.Processes?.Limits.FindMemory = site => Cluster.Devices.Sites.GetValueOrDefault(site)?.Machine.Memory;
         Task = new ClusterTask
         {

@@ -4,8 +4,8 @@ namespace FedActors.Learning.Processes;
 /// Knows how many examples each site can pass through its network at once: what the site has stated, or less after a lack of
 /// memory. Thread-safe.
 /// </summary>
-/// <param name="warn">Receives a sentence for the site's log when a limit has been lowered.</param>
-internal sealed class BatchLimits(Action<string> warn)
+/// <param name="warn">Takes the arguments of <see cref="TrainerProcesses.WarnOfShortage"/> when a limit is lowered.</param>
+internal sealed class BatchLimits(Action<int, string> warn)
 {
     private readonly ConcurrentDictionary<int, int?> _limits = new();
 
@@ -27,7 +27,7 @@ internal sealed class BatchLimits(Action<string> warn)
     /// <param name="rowsMin">A batch of this size is not halved.</param>
     public Request Begin(int site, int rows, int rowsMin = 1) => new(this, site, Apply(site, rows), rowsMin);
 
-    private void Warn(string text) => warn(text);
+    private void Warn(int site, string text) => warn(site, text);
 
     /// <summary>One request to a trainer, with its retries. Unless one of them succeeds, disposal restores the limit.</summary>
     internal sealed class Request(BatchLimits limits, int site, int firstRows, int rowsMin) : IDisposable
@@ -83,7 +83,7 @@ internal sealed class BatchLimits(Action<string> warn)
             if (_isUntried)
             {
                 _isUntried = false;
-                limits.Warn($"The trainer ran out of memory, so this site now passes at most {Figures.Count(_rows, "example")} "
+                limits.Warn(site, $", so the site now passes at most {Figures.Count(_rows, "example")} "
                     + $"through the network at once. To begin with that number, set trainer.batch-max = {_rows} at the site.");
             }
         }

@@ -21,7 +21,7 @@ internal sealed class LayerLimits
     /// <summary>The number of layers; 0 if the trainer cannot train only some of them.</summary>
     public int Count => _layers.Length;
 
-    /// <summary>Returns null if the site trains all layers, and 0 if it cannot train.</summary>
+    /// <summary>Returns null if the site trains all layers.</summary>
     public int? Find(int site) => _limits.GetValueOrDefault(site);
 
     public void Set(int site, int? layers) => _limits[site] = layers;

@@ -110,7 +110,7 @@ internal sealed class MemorySearch : IDisposable
 
         _processes.Layers.Set(_site, Layers);
         _batches.Forget();
-        _processes.WarnOfLimit("The trainer ran out of memory even with the smallest batch, so this site now trains only the "
+        _processes.WarnOfShortage(_site, " even with the smallest batch, so the site now trains only the "
             + $"last {Layers} of its {_processes.Layers.Count} layers.");
     }
 }

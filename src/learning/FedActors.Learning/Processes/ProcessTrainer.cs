@@ -24,11 +24,6 @@ internal sealed class ProcessTrainer(TrainerProcesses processes, int centre, Exa
             return new TrainingOutcome.Failed($"{what} cannot start: {flaw}.");
         }
 
-        if (processes.Layers.Find(centre) == 0)
-        {
-            return Decline($"{what} cannot start: {NodeFailure.TrainingMemory.Describe()}.");
-        }
-
         TrainingOutcome outcome = TrainWithinMemory(what, task, model, update, out bool isExhausted, cancellation);
 
         // A site that has trained before may only be short of memory for now. Its node leaves, and tries again.
@@ -38,13 +33,10 @@ internal sealed class ProcessTrainer(TrainerProcesses processes, int centre, Exa
             return outcome;
         }
 
-        processes.Layers.Set(centre, 0);
-        processes.WarnOfLimit("The trainer ran out of memory even with the smallest task. The site stays in the run and receives "
-            + "its model, but declines to train.");
-        return Decline(failed.Reason);
+        processes.WarnOfShortage(centre, " even with the smallest task. The site stays in the run and receives its model. It "
+            + "declines to train, and tries again after some rounds.");
+        return new TrainingOutcome.Failed(failed.Reason) { Failure = NodeFailure.TrainingMemory };
     }
-
-    private static TrainingOutcome.Failed Decline(string reason) => new(reason) { Failure = NodeFailure.TrainingMemory };
 
     private bool CanPassForward(ReadOnlySpan<float> model)
     {

@@ -44,7 +44,7 @@ internal sealed class TrainerProcesses : IDisposable
         (_time, _failures, Output) = (time, new FailureStreak(time), new(command.IsCarried ? new MinuteCounter(time) : null));
         _places = new SemaphoreSlim(processesMax, processesMax);
         Scoring = new ScoringBatch(start.BatchSize);
-        Limits = new BatchLimits(WarnOfLimit);
+        Limits = new BatchLimits(WarnOfShortage);
 
         // Every process may end up holding every site's examples, so limit each process's examples to a fraction of the total
         // memory limit.
@@ -192,6 +192,9 @@ internal sealed class TrainerProcesses : IDisposable
 
     public static string NameSite(int centre) => centre == AllSites ? "all sites" : $"{new ClientId(centre)}";
 
+    /// <summary>Returns the name that the user has given a simulated site, or null.</summary>
+    public Func<int, string?> FindKnownName { get; set; } = _ => null;
+
     public string NameOf(int centre) => (_start.IsAlone ? _start.Site : null) ?? NameSite(centre);
 
     /// <summary>Returns the number of training examples that the trainer has loaded itself.</summary>
@@ -216,6 +219,10 @@ internal sealed class TrainerProcesses : IDisposable
     internal void WarnOfValidation(string problem) => WarnOnce(problem, ValidationFailed);
 
     internal void WarnOfLimit(string text) => WarnOnce(text, ValidationFailed ?? Output.Heard);
+
+    /// <param name="consequence">The rest of the sentence that names the site and its lack of memory.</param>
+    internal void WarnOfShortage(int site, string consequence) =>
+        WarnOfLimit($"The trainer of {FindKnownName(site) ?? NameOf(site)} ran out of memory{consequence}");
 
     private void WarnOnce(string? problem, Action<string>? withoutNode)
     {

@@ -37,8 +37,9 @@ public sealed class ClientMachine(ClientId client, long examples, ClientOptions 
     // The last declined task, kept so that the refusal can be resent.
     private (ClientMessage.TrainTask Task, string Reason, bool IsOfTraining)? _declined;
 
-    // Whether no training fits the node's memory. Such tasks are then declined at once, so that no round waits for them.
-    private bool _lacksMemory;
+    // The round in which to train again after no training has fitted the node's memory; null if training fits. Earlier tasks are
+    // declined at once, so that their rounds do not wait.
+    private int? _memoryRetry;
 
     /// <summary>
     /// Whether this client represents a region. A region joins the run only after <see cref="ClientInput.Resized"/>.
@@ -110,10 +111,7 @@ public sealed class ClientMachine(ClientId client, long examples, ClientOptions 
                 break;
             case ClientInput.FetchFailed failed when IsAt(failed.Key, ClientPhase.Fetching): RetryLater(failed.Reason); break;
             case ClientInput.Trained trained when IsAt(trained.Key, ClientPhase.Training): OnTrained(trained.Update); break;
-            case ClientInput.TrainingFailed failed when IsAt(failed.Key, ClientPhase.Training):
-                _lacksMemory |= failed.Failure == NodeFailure.TrainingMemory;
-                Decline(failed.Reason, isOfTraining: true);
-                break;
+            case ClientInput.TrainingFailed failed when IsAt(failed.Key, ClientPhase.Training): OnTrainingFailed(failed); break;
             case ClientInput.Uploaded uploaded when IsAt(uploaded.Key, ClientPhase.Uploading): OnUploaded(uploaded); break;
             case ClientInput.UploadFailed failed when IsAt(failed.Key, ClientPhase.Uploading): RetryLater(failed.Reason); break;
             case ClientInput.TimerDue { Timer: ClientTimer.Heartbeat }: Greet(isFirst: false); break;
@@ -260,10 +258,10 @@ public sealed class ClientMachine(ClientId client, long examples, ClientOptions 
     }
 
     private string? ValidateMemory(ClientMessage.TrainTask task) =>
-        _lacksMemory && task.Local.Trains ? NodeFailure.TrainingMemory.Describe() : null;
+        task.Key.Round.Value < _memoryRetry && task.Local.Trains ? NodeFailure.TrainingMemory.Describe() : null;
 
     private void SendRefusal(ClientMessage.TrainTask task, string reason) =>
-        Send(Sum.Decline(task, reason) with { LacksMemory = _lacksMemory });
+        Send(Sum.Decline(task, reason) with { LacksMemory = _memoryRetry is not null });
 
     private void Accept(ClientMessage.TrainTask task, bool isNewAttempt)
     {
@@ -356,8 +354,19 @@ public sealed class ClientMachine(ClientId client, long examples, ClientOptions 
         }
     }
 
+    private void OnTrainingFailed(ClientInput.TrainingFailed failed)
+    {
+        if (failed.Failure == NodeFailure.TrainingMemory)
+        {
+            _memoryRetry = MemoryRetry.FindRound(_task!.Key.Round);
+        }
+
+        Decline(failed.Reason, isOfTraining: true);
+    }
+
     private void OnTrained(LocalUpdate.Ready update)
     {
+        _memoryRetry = _task!.Local.Trains ? null : _memoryRetry;
         _finished = FinishedUpdate.For(_task!, update with { Note = Rules.Disclose(_task!, update.Note) });
         Emit(new ClientEffect.KeepFinished(_finished));
         SendUpdate();
@@ -564,6 +573,7 @@ public sealed class ClientMachine(ClientId client, long examples, ClientOptions 
     {
         Rules.Reset();
         _late.Clear();
+        _memoryRetry = null;
         EndTask(null, $"the run has ended: {reason}");
         DropFinished();
         Sum.Forget(null);

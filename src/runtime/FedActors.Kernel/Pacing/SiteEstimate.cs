@@ -98,7 +98,7 @@ internal sealed record SiteEstimate
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public MemoryLimit? Limit { get; set; }
 
-    /// <summary>Whether the site has declined a task for lack of memory, and has not trained since.</summary>
+    /// <summary>Whether the site has declined a task for lack of memory, which may have passed since.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool LacksMemory { get; set; }
 

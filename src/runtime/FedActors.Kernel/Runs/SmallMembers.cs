@@ -7,7 +7,7 @@ namespace FedActors.Core.Runs;
 internal sealed class SmallMembers(Roster roster)
 {
     // The number of last layers that a member's process trains; 0 if it cannot train.
-    private readonly Dictionary<ClientId, (Incarnation Process, int Layers)> _limits = [];
+    private readonly Dictionary<ClientId, Limit> _limits = [];
 
     public bool IsEmpty => _limits.Count == 0;
 
@@ -24,8 +24,22 @@ internal sealed class SmallMembers(Roster roster)
     {
         switch (message)
         {
-            case AggregatorMessage.TaskDeclined { LacksMemory: true }: _limits[client] = (incarnation, 0); break;
-            case AggregatorMessage.UpdateReady { Note.Limit.Layers: { } layers }: _limits[client] = (incarnation, layers); break;
+            case AggregatorMessage.TaskDeclined { LacksMemory: true } declined:
+                _limits[client] = new Limit(incarnation, Layers: 0, MemoryRetry.FindRound(declined.Key.Round));
+                break;
+            case AggregatorMessage.UpdateReady { Note.Limit.Layers: { } layers }:
+                _limits[client] = new Limit(incarnation, layers);
+                break;
+            case AggregatorMessage.UpdateReady { Note.Steps: > 0 } when CannotTrain(client): _limits.Remove(client); break;
+        }
+    }
+
+    /// <summary>Lets the rounds ask those members again whose lack of memory may have passed.</summary>
+    public void Expire(RoundNumber next)
+    {
+        foreach (ClientId client in _limits.Keys.Where(client => _limits[client].RetryRound <= next.Value).ToArray())
+        {
+            _limits.Remove(client);
         }
     }
 
@@ -75,6 +89,8 @@ internal sealed class SmallMembers(Roster roster)
 
     /// <summary>A restarted node may have more memory.</summary>
     private int CountLayers(ClientId client) =>
-        _limits.TryGetValue(client, out (Incarnation Process, int Layers) known) && known.Process == roster.IncarnationOf(client)
+        _limits.TryGetValue(client, out Limit known) && known.Process == roster.IncarnationOf(client)
             ? known.Layers : LayerSums.All;
+
+    private readonly record struct Limit(Incarnation Process, int Layers, int? RetryRound = null);
 }

@@ -76,6 +76,7 @@ internal class SynchronousSchedule(RunMachine run) : Schedule(run)
         RoundOptions options = Run.Options;
         ReadOnlySpan<int> available = ListCandidates();
         int slots = SlotsFor(available.Length);
+        Run.Members.Small.Expire(Run.Committed.Next);
         int able = Run.Members.Small.CountAble(available);
         if (slots == 0 || able < Run.UploadsMin)
         {
