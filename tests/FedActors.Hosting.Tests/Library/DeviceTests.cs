@@ -69,20 +69,24 @@ public sealed class DeviceTests : LibraryTest
     }
 
     [Theory]
-    [InlineData(3, false)]
-    [InlineData(3, true)]
+    [InlineData(null, false)]
+    [InlineData(null, true)]
     [InlineData(2, false)]
-    public async Task A_site_whose_first_task_lacked_memory_trains_again_later(int cohort, bool isMasked)
+    public async Task A_site_whose_first_task_lacked_memory_trains_again_later(int? cohort, bool isMasked)
     {
         Job job = Job.Train<ShortAtFirst>().With("training.automatic", false).With("run.uploads-min", 2)
             with { Rounds = 12, Masked = isMasked };
         ShortAtFirst.FirstRound = null;
+        Site[] sites = DrawSites(south => south);
 
-        RunResult result = await SimulateAsync(cohort == 3 ? job : job.With("run.cohort", cohort), DrawSites(south => south));
+        // Masks need three sites that train.
+        sites = isMasked ? [.. sites, Site.FromDataset("west", new Points(5, 100), new Points(6, 50))] : sites;
+
+        RunResult result = await SimulateAsync(cohort is null ? job : job.With("run.cohort", cohort), sites);
 
         SiteParticipation south = result.Sites.Single(site => site.Name == "south");
         Assert.DoesNotContain("south", result.Round(ShortAtFirst.FirstRound!.Value).Contributors);
-        Assert.InRange(south.RoundsCounted, cohort == 3 ? 10 : 2, 10);
+        Assert.InRange(south.RoundsCounted, cohort is null ? 10 : 2, 10);
         Assert.Equal("whole-tasks", south.Gave[0].Kind);
     }
 

@@ -33,8 +33,13 @@ internal sealed class ProcessTrainer(TrainerProcesses processes, int centre, Exa
             return outcome;
         }
 
-        processes.WarnOfShortage(centre, " even with the smallest task. The site stays in the run and receives its model. It "
-            + "declines to train, and tries again after some rounds.");
+        // A node's log already has the failure, with both sizes.
+        if (processes.Troubled is null)
+        {
+            processes.WarnOfShortage(centre, " even with the smallest task. The site stays in the run and receives its model. It "
+                + "declines to train, and tries again after some rounds.");
+        }
+
         return new TrainingOutcome.Failed(failed.Reason) { Failure = NodeFailure.TrainingMemory };
     }
 
