@@ -60,6 +60,10 @@ internal static class InitImages
     public static long Check(InitPlan plan, InitSite site, Schema schema)
     {
         LabelledImages images = LabelledImages.Read(site.File!, OptionsOf(plan, site, schema), Environment.ProcessorCount);
+        if (plan.HasRun)
+        {
+            ImageSource.RequireContrast(plan.Run.Model, images, site.File!);
+        }
 
         // The first note is a summary.
         ErrorLine.Warn(images.Notes.Skip(1).Concat(images.Warnings).Select(note => $"site {site.Name}: {note}."));

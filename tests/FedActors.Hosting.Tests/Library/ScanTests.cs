@@ -33,7 +33,7 @@ public sealed class ScanTests : LibraryTest
     }
 
     [Fact]
-    public void Init_names_the_shades_of_scans_that_use_a_sliver_of_their_range()
+    public async Task A_built_in_model_refuses_scans_that_use_a_sliver_of_their_range()
     {
         for (int number = 0; number < Count; number++)
         {
@@ -41,7 +41,10 @@ public sealed class ScanTests : LibraryTest
         }
 
         string[] init = ["init", "--model", "softmax", "--to"];
-        Assert.Contains("shades from 1030 to 1239", RunCommandWithErrors([.. init, "one", "a=dark"]).Errors);
+        Assert.Contains("shades from 1030 to 1239", Refuse([.. init, "one", "a=dark"]));
+        Exception refused = await Assert.ThrowsAnyAsync<Exception>(
+            () => RunAsync(Job.ClassifyImages(ModelType.Linear), Site.FromFile("a", PathOf("dark"))));
+        Assert.Contains("shades from 1030 to 1239", refused.Message);
         Assert.DoesNotContain("shades", RunCommandWithErrors([.. init, "two", $"a={Draw("north", bits: 16)}"]).Errors);
     }
 

@@ -22,9 +22,21 @@ internal sealed class ImageSource : IExampleSource
     public SiteExamples Load(FederationOptions run, string? dataDirectory) =>
         Divide(run, LabelledImages.Read(DirectoryOf(run.Data, dataDirectory), OptionsOf(run.Data), run.ThreadCount));
 
+    /// <summary>Only the user knows which shades matter, and all sites and predictions must stretch the same ones.</summary>
+    public static void RequireContrast(ModelOptions model, LabelledImages data, string source)
+    {
+        if (data.Sliver is { } shades && !model.IsKnownToSites)
+        {
+            throw new MalformedInputException(source, $"the 16-bit images have only the shades {shades}, from which a built-in "
+                + "model learns nothing. Stretch the files to the full range, in the same way at all sites, or train your own "
+                + "network, which can scale its inputs.");
+        }
+    }
+
     /// <summary>Holds out the test images, and deals the others to the sites.</summary>
     public static SiteExamples Divide(FederationOptions run, LabelledImages data)
     {
+        RequireContrast(run.Model, data, "data.pictures.directory");
         SiteExamples divided = ExampleDivision.HoldOutAndDeal(run, data.Train, data.Test is null ? run.Data.TestShare : 0);
         return divided with
         {

@@ -19,6 +19,9 @@ internal sealed record LabelledImages(ExampleSet Train, ExampleSet? Test, IReadO
     /// <summary>Names the damaged files, without final full stops.</summary>
     public IReadOnlyList<string> Warnings { get; init; } = [];
 
+    /// <inheritdoc cref="ShadeRange.DescribeSliver"/>
+    public string? Sliver { get; init; }
+
     /// <summary>The schema that all sites use to read their images, for both training and prediction.</summary>
     public Schema Schema => SchemaOf(Train.Picture!, Classes);
 
@@ -82,10 +85,11 @@ internal sealed record LabelledImages(ExampleSet Train, ExampleSet? Test, IReadO
         return new LabelledImages(train, test.Count > 0 ? test : null, folder.Classes,
         [
             $"{directory}: {train.Count} images{tested} of {folder.Shape} in {folder.Classes.Count} classes "
-            + $"({ImageFolder.Some(folder.Classes)})", .. folder.Notes, .. shades.Describe(),
+            + $"({ImageFolder.Some(folder.Classes)})", .. folder.Notes,
         ])
         {
             Warnings = [.. DescribeFlaws(directory, flaws)],
+            Sliver = shades.DescribeSliver(),
         };
     }
 

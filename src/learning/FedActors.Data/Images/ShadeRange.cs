@@ -22,14 +22,9 @@ internal sealed class ShadeRange
         }
     }
 
-    /// <summary>Returns a note if files with 16 bits use only a sliver of their range.</summary>
-    public IEnumerable<string> Describe()
-    {
-        if (_high - _low <= NarrowMax && _brightest is not null && ImageFile.IsDeep(File.ReadAllBytes(_brightest)))
-        {
-            yield return $"the 16-bit images have only the shades from {_low * ushort.MaxValue:0} to {_high * ushort.MaxValue:0} "
-                + $"of {ushort.MaxValue}, from which a built-in network may learn nothing. Scale the inputs in your own network, or "
-                + "stretch the files to the full range, in the same way at all sites";
-        }
-    }
+    /// <summary>Returns the shades if files with 16 bits use only a sliver of their range; otherwise null.</summary>
+    public string? DescribeSliver() =>
+        _high - _low <= NarrowMax && _brightest is not null && ImageFile.IsDeep(File.ReadAllBytes(_brightest))
+            ? $"from {_low * ushort.MaxValue:0} to {_high * ushort.MaxValue:0} of {ushort.MaxValue}"
+            : null;
 }
