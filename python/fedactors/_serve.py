@@ -77,6 +77,7 @@ def tasks(
         # Only the first rank of torchrun has a pipe.
         "fetches": session.ranks is None,
         "finishes": session.finishes,
+        "needs_server": session.needs_server,
         **announce_examples(data),
     }
     sites = Sites(trained, model)

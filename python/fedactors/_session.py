@@ -32,6 +32,8 @@ state: dict[Any, Any] = {}
 keeps_process = False
 #: Whether the task loop returns at the end of a run. Otherwise the process ends inside the loop.
 finishes = False
+#: Whether a Flower app's server must lead a run in one process.
+needs_server = False
 #: Whether the model has been described to FedActors.
 is_ready = False
 

@@ -213,6 +213,9 @@ class Task:
         """Returns the JSON fields and the payload of the response."""
         _steps.observe(None)
         options, training, steps = self._options, self._training, self._steps_taken()
+        if self._counted is not None and self._counted[0] == 0 and "keep" not in self._turn:
+            # The site skips the round, so neither its loss nor its steps matter.
+            return {"examples": 0, "steps": 1, "loss": None, **self._stopped}, self._model.save()
         if self.flaw or training.flaw:
             raise ShareableError(self.flaw or training.flaw)
         if self._turn.get("keep") is False:

@@ -71,6 +71,8 @@ internal static class Catalogue
             RoundCostBench.Small, RoundCostBench.Large) { QuickParts = 1, StartsOtherClone = true },
         new("beside-flower", "a Flower app through a straggler, a joiner and kills, beside both of Flower's engines",
             BesideFlowerBench.Run),
+        new("frameworks", "drawn Flower apps and NVFlare jobs, whose saved states must equal those of their own frameworks",
+            Frameworks.FrameworksBench.Run),
         new("export", "time that exporting to TensorBoard, MLflow and an OpenTelemetry collector adds to a "
             + "round", ExportBench.Run),
         new("learning", "accuracy of strategies, robust rules and compression in their intended scenarios, compared with FedAvg",

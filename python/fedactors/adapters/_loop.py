@@ -21,6 +21,8 @@ class Turn:
     round: int = 1
     rounds: int = 1
     seed: int = 0
+    #: What a Flower app's server asks of this task, as JSON; None unless it leads the run.
+    instruction: str | None = None
 
 
 class _Model(dict):  # type: ignore[type-arg]
@@ -48,7 +50,7 @@ def serve_client(
         return {**_weighted(result), "num_examples": count}
 
     for task in tasks(model, evaluate=None if test is None else evaluate):
-        turn = Turn(task.round, task.rounds, task.seed)
+        turn = Turn(task.round, task.rounds, task.seed, getattr(task, "instruction", None))
         try:
             result = train(turn)
             # A client always runs to its end. If its optimizer's steps counted, a late task with fewer of them than an earlier
@@ -59,6 +61,9 @@ def serve_client(
             if session.is_shared:
                 # A local run does not print the reason if the other sites complete the round.
                 warn_once(f"a site declines its task: {error}.")
+            continue
+        if result.weight == 0:
+            # The metrics of no examples are often not numbers.
             continue
         task.report(result.metrics)
         if "train_loss" in result.metrics and "loss" not in result.metrics:

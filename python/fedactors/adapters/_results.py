@@ -29,8 +29,6 @@ def whole_weight(weight: float, scale: int) -> int:
 
     The site must choose the factor, because its policy compares the product with the disclosure threshold.
     """
-    if weight == 0:
-        raise ShareableError("the client's weight is 0, so the site contributes nothing to this round")
     scaled = weight * scale
     whole = round(scaled)
     if math.isclose(whole, scaled, rel_tol=1e-12):

@@ -144,6 +144,9 @@ internal sealed class SiteCheck(CheckedSite site, FederatedTask task, ClientId c
         using CancellationTokenSource enough = new(limit), cancelled = new(patience);
         LocalTraining work = _run.Automatic is null ? _run.Local
             : new AutomaticRound(_run, new(trainer.Examples, trainer.Examples, []) { AnnealsAfter = 0 }, round: 1).Local;
+
+        // No server leads a check, so a Flower client gets its recorded message.
+        work = site.Options.Model.Kind == ModelKind.Flower ? work with { Instruction = "{}" } : work;
         var asked =
             new TrainingTask(_run.Seed, new RoundNumber(1), centre, work with { ClipNorm = ClipNorm }) { Enough = enough.Token };
         var local = new LocalCentre(trainer) { Strategies = site.Options.Strategy.Catalogue };
@@ -188,7 +191,7 @@ internal sealed class SiteCheck(CheckedSite site, FederatedTask task, ClientId c
         foreach (TensorShape tensor in SharedLayout.ModelOf(task.Shape).Tensors.Where(tensor => tensor.Length > 0))
         {
             float largest = Math.Abs(System.Numerics.Tensors.TensorPrimitives.MaxMagnitude(update.Values.AsSpan(tensor.Offset, tensor.Length)));
-            if (largest > _run.UpdateValueMax)
+            if (largest > (_run.GrowsValueLimit ? ValueLimit.Ceiling : _run.UpdateValueMax))
             {
                 _problems.Add($"a value in {tensor.Name} changed by {largest:G3}, but updates with a change larger than "
                     + $"run.update-value-max ({_run.UpdateValueMax}) are refused. Scale the inputs, lower the learning rate, or "

@@ -45,9 +45,10 @@ internal static class StartCommand
             using ServerStarter? starter = parsed.GetValue(wait) ? new() : null;
             var runner = new ClusterRunner(connection) { IsConcurrent = parsed.GetValue(now), Server = starter };
             using StartedClusterRun run = runner.Start(job);
-            if (starter is not null)
+            if (starter is not null || run.Options.Run.IsLedByApp)
             {
-                Follow(parsed, run, starter);
+                using var own = new ServerStarter();
+                Follow(parsed, run, starter ?? own);
                 return;
             }
 
@@ -99,7 +100,8 @@ internal static class StartCommand
         Console.Error.WriteLine(Screen.Printable(DescribeStart(run.Row, isPrivate: run.Options.PersonPrivacy is not null)));
         using ServerSide? server = ServerSide.Exists(run.Options)
             ? new(run, RunUpload.WithOwnPython(run.Options, run.Cluster), starter, CancellationToken.None) : null;
-        ClusterResult result = run.Wait(server is null ? null : round => server.ScoreUpTo(round.Round));
+        ClusterResult result = server is not null && run.Options.Run.IsLedByApp ? Lead(run, server)
+            : run.Wait(server is null ? null : round => server.ScoreUpTo(round.Round));
         if (!result.HasResult && parsed.WantsJson)
         {
             JsonAnswer.Print(result.Status, AdminJson.Default.RunStatus);
@@ -115,6 +117,14 @@ internal static class StartCommand
         }
 
         FinishTraining(parsed, run, result.Status, result.Scores!, server);
+    }
+
+    private static ClusterResult Lead(StartedClusterRun run, ServerSide server)
+    {
+        Console.Error.WriteLine("The app's server decides each round from this machine, so keep this command running.");
+        Task<ClusterResult> waiting = Task.Run(() => run.Wait());
+        server.Lead();
+        return waiting.GetAwaiter().GetResult();
     }
 
     private static void FinishTraining(

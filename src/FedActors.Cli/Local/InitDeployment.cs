@@ -22,7 +22,7 @@ internal sealed class InitDeployment(LocalFederation federation, InitHost host, 
         if (network is not null)
         {
             ConfigSection stated = RemoteRun.Parse([.. network.ListSettings("."), .. settings]);
-            settings = [.. settings, .. RunDefaults.ChooseRounds(stated, TabularSettings.Reader.ReadForCluster(stated))];
+            settings = [.. settings, .. RunDefaults.ChooseForApp(stated.HasValue, TabularSettings.Reader.ReadForCluster(stated))];
         }
 
         FederationOptions? run = settings is [] ? null

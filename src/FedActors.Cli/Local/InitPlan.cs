@@ -30,7 +30,7 @@ internal sealed class InitPlan
         UsesSiteData = NeedsSiteData(stated);
         _defaults = [.. model, .. RunDefaults.KeepUnstated(stated, Defaults(stated, name))];
         _defaults = [.. _defaults, .. RunDefaults.KeepUnstated(stated, Training(stated))];
-        _defaults = [.. _defaults, .. Rounds(stated)];
+        _defaults = [.. _defaults, .. OfApp(stated)];
         if (_runFile is not null && UsesSiteData)
         {
             // The time column is not drafted, because it would override one that the user's file names later.
@@ -309,7 +309,7 @@ internal sealed class InitPlan
             TabularSettings.Reader, setting => Parse([.. _defaults, setting]),
             isGenerated: !UsesSiteData && !stated.HasValue("data.source"));
 
-    private string[] Rounds(ConfigSection stated)
+    private string[] OfApp(ConfigSection stated)
     {
         if (Network is not { Kind: ModelKind.Flower })
         {
@@ -317,7 +317,8 @@ internal sealed class InitPlan
         }
 
         TrainerOptions trainer = ReadNode(Sites[0], NodeSettings).Federation.Trainer;
-        return RunDefaults.ChooseRounds(stated, TabularSettings.Reader.ReadAlone(Parse(_defaults)) with { Trainer = trainer });
+        FederationOptions run = TabularSettings.Reader.ReadAlone(Parse(_defaults)) with { Trainer = trainer };
+        return RunDefaults.ChooseForApp(stated.HasValue, run);
     }
 
     /// <summary>Rejects a run that would wait indefinitely for more sites or leave some data partitions unused.</summary>

@@ -14,7 +14,7 @@ internal sealed class UpServerSide(ClusterConnection connection, FederationOptio
         if (_scoring.IsCompleted && run.Phase != RunPhase.Ended && Find(run) is { } server)
         {
             // An error recurs in Finish, which can report it.
-            _scoring = Task.Run(() => server.ScoreUpTo(run.Committed), _ending.Token);
+            _scoring = Task.Run(run.IsLedByApp ? server.Lead : () => server.ScoreUpTo(run.Committed), _ending.Token);
         }
     }
 
@@ -46,11 +46,12 @@ internal sealed class UpServerSide(ClusterConnection connection, FederationOptio
     /// <summary>A run with an owner came from <c>start</c>, which runs its server side.</summary>
     private ServerSide? Find(RunStatus run)
     {
-        if (run is not { Owner: null, Committed: > 0 } || site is null || !ServerSide.Exists(site))
+        if (run is not ({ Owner: null } and ({ Committed: > 0 } or { IsLedByApp: true })) || site is null || !ServerSide.Exists(site))
         {
             return null;
         }
 
-        return _server ??= new(new ClusterRun(connection, run.RunId), site, _starter, _ending.Token);
+        FederationOptions options = site with { Run = site.Run with { IsLedByApp = run.IsLedByApp } };
+        return _server ??= new(new ClusterRun(connection, run.RunId), options, _starter, _ending.Token);
     }
 }

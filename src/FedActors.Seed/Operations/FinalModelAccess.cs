@@ -33,7 +33,7 @@ internal sealed class FinalModelAccess(RunCatalog runs, Caller site)
             return RefuseWithoutModel(run);
         }
 
-        return runs.Deleted(run) ?? (isUnable || HasTrained(run, last) || HasLackedMemory(run)
+        return runs.Deleted(run) ?? (isUnable || HasTrained(run, last) || WasUnableToTrain(run)
             ? null
             : Refuse(403, Reasons.NotInCohort, $"Run {run} has used no update or sum of {site.Identity.Name}."));
     }
@@ -43,9 +43,9 @@ internal sealed class FinalModelAccess(RunCatalog runs, Caller site)
 
     private static Problem Refuse(int status, string reason, string detail) => new(status, reason, detail, Retryable: false);
 
-    private bool HasLackedMemory(string run) =>
+    private bool WasUnableToTrain(string run) =>
         runs.Store.Steering.FleetOf(run)?.Sites.GetValueOrDefault(site.Identity.Client!.Value.Value)
-            is { LacksMemory: true } or { Limit.Layers: not null };
+            is { LacksMemory: true } or { LacksExamples: true } or { Limit.Layers: not null };
 
     private bool HasTrained(string run, RoundRecord last)
     {

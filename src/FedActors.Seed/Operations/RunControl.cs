@@ -148,6 +148,11 @@ internal sealed class RunControl(
         return runs.Store.Steering.Of(run) with { Note = SteeringCheck.Note(runs.Reader.ReadStored(known), change) };
     }
 
+    /// <inheritdoc cref="ISeedView.Instruct"/>
+    public InstructionRequest? Instruct(string run, RoundInstruction? instruction, out Problem? problem) =>
+        (problem = Problems.NotLeading(state)) is not null || Find(run) is null ? null
+        : state.Find(run)?.Instruct(instruction) ?? InstructionRequest.None;
+
     /// <inheritdoc cref="ISeedView.SetWishAsync"/>
     public async Task<(bool Exists, Problem? Problem)> SetWishAsync(string run, RunWish wish, string by)
     {

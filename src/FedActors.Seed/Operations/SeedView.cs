@@ -193,6 +193,9 @@ internal sealed class SeedView : ISeedView, IRunResults
     public Steering? Steer(string run, Steering change, string by, out Problem? problem) =>
         Control.Steer(run, change, by, out problem);
 
+    public InstructionRequest? Instruct(string run, RoundInstruction? instruction, out Problem? problem) =>
+        Control.Instruct(run, instruction, out problem);
+
     public RunOrder? Scenario(string run, out Problem? problem) => Measured.Scenario(run, out problem);
 
     public LifecycleState.Ended Conclude(RunRecord record, FederationOptions run) =>

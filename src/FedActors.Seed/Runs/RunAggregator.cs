@@ -63,6 +63,7 @@ internal sealed class RunAggregator(LeaderTerm term, Lane lane, RunProgress prog
             lock (_gate)
             {
                 (_host, _options) = (started, options);
+                progress.Aggregator = options.IsMain && options.Federation.Run.IsLedByApp ? started.Actor : null;
                 Steer(_wanted.Wish, _wanted.Quorum);
             }
 

@@ -71,6 +71,9 @@ internal sealed class RunProgress
     /// <inheritdoc cref="Meter"/>
     public LeaderTimeline? Timeline { get; set; }
 
+    /// <summary>The aggregator of the run's own rounds; null before they begin.</summary>
+    public IInbox<RunInput>? Aggregator { get; set; }
+
     /// <summary>Whether an operator or the end of the first wait has set the number of sites that the run waits for.</summary>
     public bool IsQuorumGiven { get; private set; }
 
@@ -293,6 +296,20 @@ internal sealed class RunProgress
             {
                 _activity = _activity.WaitForSites(_siteStates.CountAble(), needed, _options.SteeredRun);
             }
+        }
+    }
+
+    /// <inheritdoc cref="ISeedView.Instruct"/>
+    public InstructionRequest Instruct(RoundInstruction? instruction)
+    {
+        if (instruction is not null)
+        {
+            Aggregator?.Tell(new RunInput.Instruct(instruction));
+        }
+
+        lock (_gate)
+        {
+            return _activity is { End: null, Request: { } request } ? request : InstructionRequest.None;
         }
     }
 

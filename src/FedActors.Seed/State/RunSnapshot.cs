@@ -46,6 +46,7 @@ internal sealed record RunSnapshot(RunActivity Activity, ClusterFacts Cluster, R
             MayChangeSites = !TrainsInRounds && run.SelectsAll,
             Measured = Activity.Metrics,
             Steering = Steering == Steering.None ? null : Steering,
+            IsLedByApp = run.IsLedByApp,
             Members = Activity.End is null ? Members : null,
             Trees = Iteration?.Iteration,
             TreesMax = Iteration?.IterationsMax,

@@ -21,7 +21,7 @@ public sealed class ServerStarterTests : IDisposable
         var printed = new BlockingCollection<string>();
         using var starter = new ServerStarter();
 
-        Assert.Equal(7, starter.ReadRounds(run));
+        Assert.Equal(7, starter.ReadPlan(run).Rounds);
         using ServerApp? app = starter.Start(run, printed.Add, TestContext.Current.CancellationToken);
 
         Assert.True(app!.Evaluates);

@@ -104,6 +104,12 @@ internal sealed class EmptyView : ISeedView, ITableRegistry
         return Task.FromResult((run == "run-1", problem));
     }
 
+    public Core.Payloads.InstructionRequest? Instruct(string run, Core.Payloads.RoundInstruction? instruction, out Problem? problem)
+    {
+        problem = null;
+        return null;
+    }
+
     public Steering? Steer(string run, Steering change, string by, out Problem? problem)
     {
         problem = null;

@@ -198,6 +198,10 @@ internal static class WireSamples
         ["hello.sums"] = FromNode(new AggregatorMessage.Hello(
             600, null, new Capabilities(2, 1024, ["process"]) { SendsClassSums = true, HasApprovedEpochs = true })),
         ["task-declined.memory"] = FromNode(new AggregatorMessage.TaskDeclined(Key, "no room") { LacksMemory = true }),
+        ["task-declined.examples"] = FromNode(new AggregatorMessage.TaskDeclined(Key, "no rows") { LacksExamples = true }),
+        ["task-declined.excess"] = FromNode(new AggregatorMessage.TaskDeclined(Key, "too large") { Excess = 2 }),
+        ["train-task.instruction"] = FromSeed(new ClientMessage.TrainTask(
+            Key, Model, 7, new() { Instruction = "{}" }, TimeSpan.FromSeconds(60))),
         ["welcome.roles"] = new WireMessage.Welcome(((WireMessage.Welcome)All["welcome"]).Terms with
         {
             Kept = Model, Tensors = [new WireTensor("norm.running_var", [8]) { IsBuffer = true }],

@@ -5,20 +5,24 @@ from __future__ import annotations
 import contextlib
 import copy
 import logging
+import sys
 import traceback
-from types import SimpleNamespace
-from typing import Any, Iterator, Mapping
+from dataclasses import dataclass, field
+from typing import Any, Dict, Iterable, Iterator, Mapping, Tuple
 
-import flwr.server
 from flwr.common import Array, ArrayRecord, ConfigRecord, Message, RecordDict, ndarrays_to_parameters, parameters_to_ndarrays
 
-from ..._errors import ShareableError
+from ..._errors import ShareableError, warn_once
 from ..._generators import keeping_random
 from .._errors import AdapterError, OtherWorkflow, not_carried_over
 from .._first_round import RoundWatch
 from .server import Grid, Plan
 
 _LEGACY = {"train": "fit", "evaluate": "evaluate"}
+# A node does not know how many sites the run has.
+_PLACEHOLDERS = 100
+#: A message's type, the key of its model, and its other records.
+Parts = Tuple[str, str, Dict[str, Any]]
 
 
 def record_of(arrays: Mapping[str, Any]) -> Any:
@@ -48,22 +52,58 @@ def _is_making_reply() -> bool:
     return any(frame.f_code is Message.__init__.__code__ for frame, _ in traceback.walk_stack(None))
 
 
+def split_message(message: Any, model: Any = None) -> Parts:
+    """`model` tells the model's record from other arrays. Without it, the first one is taken."""
+    records = message.content.array_records
+    key = next((key for key, each in records.items() if each is model), next(iter(records), "arrays"))
+    return message.metadata.message_type, key, {name: each for name, each in message.content.items() if name != key}
+
+
+def split_instructions(kind: str, pairs: Iterable[tuple[Any, Any]]) -> list[Parts]:
+    name = _LEGACY[kind]
+    return [(kind, f"{name}ins.parameters", {f"{name}ins.config": ConfigRecord(ins.config)}) for _, ins in pairs]
+
+
+@dataclass
+class Trial:
+    """What the strategy's training messages to placeholder nodes have shown."""
+
+    sites_min: int = sys.maxsize
+    differs_by_site: bool = False
+    skips_rounds: bool = False
+    changes_model: bool = False
+    has_other_arrays: bool = False
+    #: The texts in their configurations.
+    texts: set[str] = field(default_factory=set)
+
+    def add(self, made: list[Parts], keeps_model: bool) -> None:
+        self.skips_rounds |= not made
+        self.sites_min = min(self.sites_min, len(made) or self.sites_min)
+        self.differs_by_site |= any(each != made[0] for each in made)
+        self.changes_model |= not keeps_model
+        for record in (record for _, _, others in made for record in others.values()):
+            self.has_other_arrays |= isinstance(record, ArrayRecord)
+            self.texts.update(list_texts(record))
+
+
+def list_texts(record: Any) -> list[str]:
+    values = (item for value in record.values() for item in (value if isinstance(value, list) else [value]))
+    return [value if isinstance(value, str) else repr(value) for value in values if isinstance(value, (str, bytes))]
+
+
 class Messages:
     """Gets each round's configuration from the app's own strategy, so that schedules and FedProx's mu reach the client."""
 
-    def __init__(self, plan: Plan) -> None:
-        self._plan = plan
-        minimums = plan.values(
-            "min_available_nodes", "min_train_nodes", "min_evaluate_nodes",
-            "min_available_clients", "min_fit_clients", "min_evaluate_clients",
-        )  # fmt: skip
-        self._grid = Grid(max([100, *minimums]))
-        self._manager = flwr.server.SimpleClientManager()
-        for node in self._grid.nodes:
-            self._manager.register(SimpleNamespace(cid=str(node), node_id=node))
+    def __init__(self, plan: Plan, sites: int | None = None) -> None:
+        self._plan, self.grid, self.trial = plan, Grid(sites or _PLACEHOLDERS), Trial()
+        plan.limit_minimums(len(self.grid.nodes))
+        self._manager = plan.register(self.grid.nodes) if plan.is_legacy else None
         self._configs = {kind: plan.arguments.get(f"{kind}_config") or ConfigRecord() for kind in _LEGACY}
-        # For each kind and round: the message type, the key of the arrays, and the other records.
-        self._rounds: dict[str, list[tuple[str, str, dict[str, Any]] | None]] = {kind: [] for kind in _LEGACY}
+        self._rounds: dict[str, list[Parts | None]] = {kind: [] for kind in _LEGACY}
+        #: The training message that a leading server has sent for a round, instead of the recorded one.
+        self.instructed: dict[int, Parts] = {}
+        #: See `Aggregation.skipped`.
+        self.skipped: list[dict[str, bool]] = []
 
     def first_arrays(self) -> dict[str, Any] | None:
         """Returns the initial arrays, or None if the strategy would request them from a client."""
@@ -84,7 +124,8 @@ class Messages:
     def request(self, kind: str, round_number: int, arrays: Mapping[str, Any], node: int) -> Any:
         """Builds the message for `train` or `evaluate`."""
         record = record_of(arrays)
-        found = next((each for each in reversed(self.until(kind, round_number, arrays, record)) if each is not None), None)
+        found = self.instructed.get(round_number) if kind == "train" else None
+        found = found or next((each for each in reversed(self.until(kind, round_number, arrays, record)) if each), None)
         if found is None:
             raise ShareableError(f"the app's strategy has sent no {kind} message up to round {round_number}")
         message_type, key, others = found
@@ -105,27 +146,22 @@ class Messages:
 
     def _configure(self, kind: str, number: int, arrays: Mapping[str, Any], record: Any) -> Any:
         strategy = self._plan.strategy
+        self.grid.forget_waiting()
         if self._plan.is_legacy:
-            name = _LEGACY[kind]
-            pairs = getattr(strategy, f"configure_{name}")(number, ndarrays_to_parameters(list(arrays.values())), self._manager)
-            made = [(kind, f"{name}ins.parameters", {f"{name}ins.config": ConfigRecord(ins.config)}) for _, ins in pairs]
+            model = ndarrays_to_parameters(list(arrays.values()))
+            tensors = list(model.tensors)
+            pairs = getattr(strategy, f"configure_{_LEGACY[kind]}")(number, model, self._manager)
+            made, keeps_model = split_instructions(kind, pairs), all(ins.parameters.tensors == tensors for _, ins in pairs)
         else:
-            messages = getattr(strategy, f"configure_{kind}")(number, record, self._configs[kind], self._grid)
-            made = [self._parts(message, record) for message in messages]
-        if any(each != made[0] for each in made):
-            not_carried_over("the strategy's different messages for different clients", "Every site gets the first of them")
-        if not made:
-            not_carried_over(f"the strategy's rounds without {kind} messages", "Those rounds get the last configuration")
+            before = dict(record)
+            messages = list(getattr(strategy, f"configure_{kind}")(number, record, self._configs[kind], self.grid))
+            made = [split_message(message, record) for message in messages]
+            keeps_model = all(dict(message.content.get(key, {})) == before for message, (_, key, _) in zip(messages, made))
+        if kind == "train":
+            self.trial.add(made, keeps_model)
+        elif not keeps_model or any(each != made[0] for each in made):
+            not_carried_over("the strategy's own evaluate messages for each client", "All get the first, with the global model")
         return copy.deepcopy(made[0]) if made else None
-
-    @staticmethod
-    def _parts(message: Any, record: Any) -> tuple[str, str, dict[str, Any]]:
-        records = message.content.array_records
-        key = next((key for key, each in records.items() if each is record), None)
-        if key is None:
-            not_carried_over("the strategy's own arrays in its messages", "Sites get the global model")
-            key = next(iter(records), "arrays")
-        return message.metadata.message_type, key, {name: each for name, each in message.content.items() if name != key}
 
     def result(self, kind: str, reply: Any) -> tuple[Any, dict[str, Any], Any]:
         """Returns the weight, the metrics and the array records of a client's reply."""
@@ -135,14 +171,24 @@ class Messages:
             if content[f"{name}.status"]["code"] != 0:
                 raise ShareableError(f"the Flower client does not implement {_LEGACY[kind]}, or reports that it has failed")
             metrics = {**content.get(f"{name}.loss", {}), **content[f"{name}.metrics"]}
-            return content[f"{name}.num_examples"]["num_examples"], metrics, content.array_records
+            return self._weigh(kind, content, content[f"{name}.num_examples"]["num_examples"]), metrics, content.array_records
         metrics = {name: value for record in content.metric_records.values() for name, value in record.items()}
-        key = [*self._plan.values("weighted_by_key"), "num-examples"][0]
+        key = self._plan.weight_key
         if key not in metrics:
             raise ShareableError(f'the {kind} reply has no "{key}", which is the weight of the site. Add it to the MetricRecord')
         for name in content.config_records:
             not_carried_over(f'the ConfigRecord "{name}" of the {kind} reply', "Only arrays and metrics leave the site")
-        return metrics.pop(key), metrics, content.array_records
+        return self._weigh(kind, content, metrics.pop(key)), metrics, content.array_records
+
+    def _weigh(self, kind: str, content: Any, stated: Any) -> Any:
+        """Returns 0 for an update that the strategy would leave out."""
+        records = [*content.metric_records.values(), *content.config_records.values()]
+        values = {name: value for record in records for name, value in record.items()}
+        for flags in self.skipped if kind == "train" else []:
+            if all(bool(values.get(name)) == value for name, value in flags.items()):
+                warn_once(f"the strategy leaves out a reply with {flags}, so this site then reports no examples.")
+                return 0
+        return stated
 
 
 def content_of(reply: Any) -> Any:

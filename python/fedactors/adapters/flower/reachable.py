@@ -32,7 +32,7 @@ def named_later(trace: TracebackType | None) -> Iterator[Any]:
     """Yields what the app's interrupted functions name in the code that they would have run next."""
     while trace is not None:
         frame = trace.tb_frame
-        if _is_own(frame.f_globals.get("__name__")):
+        if is_own_module(frame.f_globals.get("__name__")):
             yield from _named(_after(frame.f_code, trace.tb_lasti), ChainMap(dict(frame.f_locals), frame.f_globals))
         trace = trace.tb_next
 
@@ -41,14 +41,30 @@ def calls_later(trace: TracebackType | None) -> bool:
     """Whether the app's interrupted functions would have gone on to call anything."""
     while trace is not None:
         frame = trace.tb_frame
-        if _is_own(frame.f_globals.get("__name__")):
+        if is_own_module(frame.f_globals.get("__name__")):
             if any(step.opname.startswith("CALL") for step in _after(frame.f_code, trace.tb_lasti)):
                 return True
         trace = trace.tb_next
     return False
 
 
-def _is_own(module: str | None) -> bool:
+def starts_later(trace: TracebackType | None) -> bool:
+    """Whether the app's interrupted functions would have repeated their call in a loop, or have started another strategy."""
+    named = [each.__code__ for each in reachable(named_later(trace)) if type(each) is FunctionType and is_own_module(each.__module__)]
+    later = [step for code in named if code.co_name != "start" for step in dis.get_instructions(code)]
+    while trace is not None:
+        if is_own_module(trace.tb_frame.f_globals.get("__name__")):
+            steps = _after(trace.tb_frame.f_code, trace.tb_lasti)
+            if any(step.offset <= trace.tb_lasti for step in steps):
+                return True
+            later += steps
+        trace = trace.tb_next
+    return any(step.argval == "start" and step.opname in ("LOAD_ATTR", "LOAD_METHOD") for step in later) and any(
+        isinstance(step.argval, tuple) and {"initial_arrays", "num_rounds"} & {*map(str, step.argval)} for step in later
+    )
+
+
+def is_own_module(module: str | None) -> bool:
     path = getattr(sys.modules.get(module or ""), "__file__", None)
     return bool(path) and str(module).partition(".")[0] not in ("flwr", "fedactors") and not str(path).startswith(_LIBRARIES)
 
@@ -59,10 +75,10 @@ def _parts(value: Any) -> Iterable[Any]:
     if issubclass(kind, (ModuleType, FrameType)):
         return []
     if issubclass(kind, type):
-        return [*vars(value).values(), *value.__bases__] if _is_own(value.__module__) else []
+        return [*vars(value).values(), *value.__bases__] if is_own_module(value.__module__) else []
     if kind is FunctionType:
         held = [value.__closure__, value.__defaults__, value.__kwdefaults__]
-        is_own = _is_own(value.__globals__.get("__name__"))
+        is_own = is_own_module(value.__globals__.get("__name__"))
         return [*held, *_named(dis.get_instructions(value), value.__globals__)] if is_own else held
     return [kind, *gc.get_referents(value)]
 

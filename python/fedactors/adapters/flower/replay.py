@@ -4,14 +4,15 @@ from __future__ import annotations
 
 import base64
 from types import SimpleNamespace
-from typing import Any, Mapping
+from typing import Any, Collection, Mapping
 
 import numpy
 from flwr.common import Array, ArrayRecord, ConfigRecord, MetricRecord
 
+from ..._errors import ShareableError
 from .._errors import not_carried_over
 from .._tensors import Tensors
-from .messages import Messages
+from .messages import Messages, Parts, list_texts
 from .server import Plan
 
 ROUNDS_MAX = 1000
@@ -58,6 +59,30 @@ def _changes(rounds: list[Any]) -> list[Any]:
     return changes
 
 
+def write_instruction(number: int, parts: Parts) -> dict[str, Any]:
+    records = {name: [type(record).__name__, {key: _plain(record[key]) for key in record}] for name, record in parts[2].items()}
+    return {"round": number, "message": [*parts[:2], records]}
+
+
+def read_instruction(instruction: dict[str, Any], recorded: Parts, texts: Collection[str]) -> Parts:
+    """Returns a leading server's message. The site has approved only the record, so only numbers and flags may be new."""
+    parts = _restore_message(instruction["message"], instruction["round"])
+    has_new_text = any(text not in texts for record in parts[2].values() for text in list_texts(record))
+    if parts[0] != recorded[0] or has_new_text or any(isinstance(record, ArrayRecord) for record in parts[2].values()):
+        raise ShareableError(
+            "the server's message has a type, a text or arrays that its record lacks. A server that follows the results may "
+            "change only numbers and flags"
+        )
+    return parts
+
+
+def _restore_message(message: list[Any], number: int) -> Parts:
+    return message[0], message[1], {
+        name: _RECORDS[form]({key: _restored(value, number) for key, value in values.items()})
+        for name, (form, values) in message[2].items()
+    }  # fmt: skip
+
+
 def describe(plan: Plan, messages: Messages, tensors: Tensors, rounds: int, evaluates: bool) -> dict[str, Any]:
     """Returns the fields of the record. The values of averaged arrays are left out, because the initial model has them."""
     arrays, count = tensors.current(copy=False), min(rounds, ROUNDS_MAX)
@@ -82,6 +107,7 @@ class Replay(Messages):
         strategy = SimpleNamespace(weighted_by_key=record["weighted_by_key"], fraction_evaluate=int("evaluate" in record))
         self.plan, self._record = Plan(strategy, record["is_legacy"], record["rounds"]), record
         super().__init__(self.plan)
+        self.skipped, self.trial.texts = record.get("skipped_replies", []), set(record.get("texts", []))
 
     def tensors(self) -> Tensors:
         tensors = Tensors({name: numpy.full(shape, values, dtype) for name, dtype, shape, values in self._record["arrays"]})
@@ -90,7 +116,4 @@ class Replay(Messages):
 
     def _configure(self, kind: str, number: int, arrays: Mapping[str, Any], record: Any) -> Any:
         message = next(message for since, message in reversed(self._record[kind]) if since <= number)
-        return message and (*message[:2], {
-            name: _RECORDS[form]({key: _restored(value, number) for key, value in values.items()})
-            for name, (form, values) in message[2].items()
-        })  # fmt: skip
+        return message and _restore_message(message, number)

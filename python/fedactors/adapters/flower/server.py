@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import contextlib
+import functools
 import importlib
 import inspect
 import threading
@@ -11,26 +12,19 @@ from dataclasses import dataclass, field
 from types import SimpleNamespace
 from typing import Any, Callable, Iterator
 
-from ... import _session as session
 from ..._frameworks import optional_module
-from .._errors import AdapterError, OtherWorkflow, not_carried_over
-from .library import find
-from .reachable import calls_later, named_later
-from .server_demands import privacy_wrappers
+from .._errors import AdapterError, OtherWorkflow
+from .own_code import Part, delegates, is_flowers
+from .reachable import calls_later, named_later, starts_later
 
 RUN_ID = 1
-
-_INSTEAD = {
-    "FedAvgM": "strategy.name = fedavgm",
-    "FedAdam": "strategy.name = fedadam",
-    "FedAdagrad": "strategy.name = fedadagrad",
-    "FedYogi": "strategy.name = fedyogi",
-    "FedMedian": "aggregation.rule = median",
-    "FedTrimmedAvg": "aggregation.rule = trimmed-mean",
-    "Krum": "aggregation.rule = krum",
-    "MultiKrum": "aggregation.rule = multi-krum",
-    "Bulyan": "aggregation.rule = bulyan",
-}
+# Flower reserves lower node ids for its server.
+FIRST_NODE = 2
+_MINIMUMS = (
+    "min_available_nodes", "min_train_nodes", "min_evaluate_nodes",
+    "min_available_clients", "min_fit_clients", "min_evaluate_clients",
+)  # fmt: skip
+_TOO_FEW = "the strategy waits for more than the run's {} sites. Add sites, or lower the number that it asks for"
 
 
 @dataclass
@@ -47,13 +41,54 @@ class Plan:
     replaced: list[Any] = field(default_factory=list)
     #: Whether the app has code after its rounds.
     continues: bool = False
+    #: Whether that code starts a strategy.
+    starts_again: bool = False
+    #: The call of `start`, and those of its arguments that the app states for Flower's own loop.
+    call: inspect.BoundArguments | None = None
+    stated: dict[str, Any] = field(default_factory=dict)
+    #: The app's `start`, if it does not use Flower's.
+    own_loop: Part | None = None
+    #: The server, client manager and workflows of a legacy strategy.
+    server: Any = None
+    manager: Any = None
+    workflows: list[Part] = field(default_factory=list)
+    _minimums: dict[tuple[int, str], int] = field(default_factory=dict)
+
+    @property
+    def weight_key(self) -> str:
+        return str([*self.values("weighted_by_key"), "num-examples"][0])
+
+    def limit_minimums(self, sites: int) -> None:
+        """Keeps the strategy from waiting for sites. The run's quorum does that."""
+        for strategy in self.layers():
+            for name in vars(strategy).keys() & _MINIMUMS:
+                setattr(strategy, name, min(sites, self._minimums.setdefault((id(strategy), name), getattr(strategy, name))))
+
+    def register(self, nodes: list[int]) -> Any:
+        """Returns a legacy strategy's client manager, which then has exactly these nodes."""
+        import flwr.server
+
+        def wait_for(num_clients: int, *rest: Any, **options: Any) -> bool:
+            if num_clients > len(nodes):
+                raise AdapterError(_TOO_FEW.format(len(nodes)))
+            return True
+
+        self.manager = manager = flwr.server.SimpleClientManager() if self.manager is None else self.manager
+        known = {client.node_id: client for client in manager.all().values()}
+        for node in known.keys() - {*nodes}:
+            manager.unregister(known[node])
+        for node in (node for node in nodes if node not in known):
+            manager.register(SimpleNamespace(cid=str(node), node_id=node))
+        manager.wait_for = wait_for
+        self.limit_minimums(len(nodes))
+        return manager
 
     def layers(self) -> Iterator[Any]:
         """Yields the strategy and those that it wraps."""
-        strategy = self.strategy
-        while strategy is not None:
+        found, method = [self.strategy], "configure_fit" if self.is_legacy else "configure_train"
+        for strategy in found:
             yield strategy
-            strategy = getattr(strategy, "strategy", None)
+            found += [each for each in vars(strategy).values() if hasattr(type(each), method) and each not in found]
 
     def values(self, *names: str) -> list[Any]:
         found = (getattr(strategy, name, None) for strategy in self.layers() for name in names)
@@ -73,12 +108,21 @@ class _Started(BaseException):
 
 
 class Grid:
-    """A placeholder for Flower's grid. It has enough nodes for any strategy to sample without waiting, and delivers nothing."""
+    """A placeholder for Flower's grid. It has nodes to sample, and delivers nothing."""
 
     def __init__(self, nodes: int) -> None:
-        self.nodes, self.run = list(range(2, nodes + 2)), SimpleNamespace(run_id=RUN_ID)
+        self.nodes, self.run = list(range(FIRST_NODE, FIRST_NODE + nodes)), SimpleNamespace(run_id=RUN_ID)
+        self._asked: list[float] = []
+
+    def forget_waiting(self) -> None:
+        self._asked.clear()
 
     def get_node_ids(self) -> list[int]:
+        # A strategy that lacks nodes asks once a second, for ever.
+        if not self._asked or time.monotonic() - self._asked[-1] > 0.9:
+            self._asked.append(time.monotonic())
+        if len(self._asked) > 10:
+            raise AdapterError(_TOO_FEW.format(len(self.nodes)))
         return list(self.nodes)
 
     def _refuse(self, *arguments: Any, **options: Any) -> None:
@@ -120,7 +164,7 @@ def plan_of(server_app: Any, context: Any) -> Plan:
     except _Started as started:
         stop_polling()
         plans[0].replaced += named_later(started.__traceback__)
-        plans[0].continues = calls_later(started.__traceback__)
+        plans[0].continues, plans[0].starts_again = calls_later(started.__traceback__), starts_later(started.__traceback__)
         return plans[0]
     raise OtherWorkflow("the server app ended without starting a strategy, so there are no initial arrays. Call "
                         "strategy.start(...)")
@@ -132,45 +176,47 @@ def run_server(server_app: Any, context: Any, run_rounds: Callable[[Plan], Any])
     import flwr.server.workflow
 
     def workflow(self: Any, grid: Any, context: Any) -> None:
-        if not all(getattr(part, "__name__", "").startswith("default_") for part in (self.fit_workflow, self.evaluate_workflow)):
-            not_carried_over("the server app's workflow", "FedActors runs the rounds")
-        context.history = run_rounds(Plan(context.strategy, True, context.config.num_rounds, replaced=[self]))
+        # The run is checked for what Flower's own workflows do.
+        parts = [Part(name, getattr(self, name)) for name in ("fit_workflow", "evaluate_workflow")]
+        manager, rounds = context.client_manager, context.config.num_rounds
+        context.history = run_rounds(Plan(context.strategy, True, rounds, replaced=[self], manager=manager, workflows=parts))
 
     def fit_of(original: Any) -> Any:
         def fit(self: Any, num_rounds: int, timeout: float | None = None) -> tuple[Any, float]:
-            if type(self) is not flwr.server.Server:
-                not_carried_over(f"the server class {type(self).__name__}", "FedActors runs the rounds")
-            began = time.monotonic()
-            return run_rounds(Plan(self.strategy, True, num_rounds, replaced=[self, original])), time.monotonic() - began
+            began, manager = time.monotonic(), getattr(self, "_client_manager", None)
+            plan = Plan(self.strategy, True, num_rounds, replaced=[self, original], server=self, manager=manager)
+            return run_rounds(plan), time.monotonic() - began
 
-        return fit
+        return functools.wraps(original)(fit)
 
     def start_of(strategy_class: Any) -> Any:
         original = strategy_class.start
         signature = inspect.signature(original)
+        own_loop = None if is_flowers(original) else Part(f"{strategy_class.__name__}.start", original)
 
         def start(*arguments: Any, **options: Any) -> Any:
-            bound = signature.bind(*arguments, **options)
-            bound.apply_defaults()
-            given = {**bound.arguments.get("kwargs", {}), **bound.arguments}
-            if given.get("should_stop") is not None:
-                raise AdapterError(
-                    "the server app passes should_stop to its strategy, but FedActors runs the rounds and cannot call it. Remove "
-                    "the argument, and end the run with run.rounds, run.patience or privacy.epsilon"
-                )
-            if not strategy_class.__module__.startswith("flwr."):
-                not_carried_over(f"{strategy_class.__name__}.start", "FedActors runs the rounds")
-            return run_rounds(Plan(arguments[0], False, given.get("num_rounds"), given, replaced=[original]))
+            call = signature.bind(*arguments, **options)
+            stated = {name: value for name, value in call.arguments.items() if value is not signature.parameters[name].default}
+            call.apply_defaults()
+            given = {**call.arguments.get("kwargs", {}), **call.arguments}
+            return run_rounds(Plan(
+                arguments[0], False, given.get("num_rounds"), given, replaced=[original], call=call,
+                stated={} if own_loop else stated, own_loop=own_loop,
+            ))  # fmt: skip
 
-        # An override such as start(self, *args) hides the argument names, so let it run until it calls the base class.
         return start if "initial_arrays" in signature.parameters else original
 
+    def has_rounds(owner: Any, name: str) -> bool:
+        """An override that calls Flower's method runs up to that call."""
+        return name in vars(owner) and (is_flowers(owner) or not delegates(vars(owner)[name], name))
+
     for server_class in family(flwr.server.Server):
-        server_class.fit = fit_of(server_class.fit)
+        if has_rounds(server_class, "fit"):
+            server_class.fit = fit_of(server_class.fit)
     flwr.server.workflow.DefaultWorkflow.__call__ = workflow
     if optional_module("flwr.serverapp.strategy") is not None:
         for strategy_class in family(flwr.serverapp.strategy.Strategy):
-            if "start" in vars(strategy_class):
+            if has_rounds(strategy_class, "start"):
                 strategy_class.start = start_of(strategy_class)
     server_app(Grid(100), context)
 
@@ -183,24 +229,3 @@ def stop_polling() -> None:
                 if isinstance(event, threading.Event):
                     event.set()
             thread.join(1)
-
-
-def tell_differences(plan: Plan) -> None:
-    """Logs each part of the strategy that FedActors replaces."""
-    aggregate = "aggregate_fit" if plan.is_legacy else "aggregate_train"
-    for strategy in plan.layers():
-        name, owner = type(strategy).__name__, next(c for c in type(strategy).__mro__ if aggregate in vars(c))
-        # The run is checked for what Flower's privacy wrappers do.
-        if owner not in (*find("FedAvg"), *privacy_wrappers()):
-            nearest = f"; the closest match is {_INSTEAD[owner.__name__]}" if owner.__name__ in _INSTEAD else ""
-            not_carried_over(f"the aggregation of the server strategy {name}", f"strategy.name is used instead{nearest}")
-    if any(0 < fraction < 1 for fraction in plan.values("fraction_train", "fraction_fit", "fraction_evaluate")):
-        not_carried_over("the strategy's sampling of clients", "run.cohort sets how many sites take part in a round")
-    for is_there, part in (plan.evaluates, "evaluate_fn"), (plan.continues, "code after training"):
-        if is_there and not session.start.get("is_alone"):
-            not_carried_over(f"the server's {part}", "It runs with fedactors up and fedactors start --wait")
-    functions = plan.values(
-        "train_metrics_aggr_fn", "evaluate_metrics_aggr_fn", "fit_metrics_aggregation_fn", "evaluate_metrics_aggregation_fn"
-    )
-    if any(not getattr(function, "__module__", "").startswith("flwr.") for function in functions):
-        not_carried_over("the strategy's functions that aggregate metrics", "Metrics are means, weighted by the sites' examples")

@@ -1,7 +1,7 @@
 """Runs a ServerApp on the starter's machine, around rounds that a cluster trains. ServerApp.cs is the other end.
 
 Both ends write one JSON object on each line. This one first says what the app is about to run. It then scores each model that it
-is given, until it gets the run's result, with which the app continues.
+is given or, in a run that it leads, decides each round. When it gets the run's result, the app continues.
 """
 
 from __future__ import annotations
@@ -18,11 +18,15 @@ import numpy
 from ..._safetensors import TensorFile
 from .._errors import AdapterError
 from .._results import numbers_of
+from .._server_logic import read_facts
+from .client import evaluates, load_client
+from .lead import LedRun, lead
+from .logic import Logic
 from .messages import Messages, record_of
 from .project import Project, flattened
 from .reachable import reachable
 from .server import Plan, adopt_identity, context_of, run_server, stop_polling
-from .server_demands import tell_of_accountants
+from .server_demands import release_accountants, tell_of_accountants
 
 
 class ServerSide:
@@ -35,6 +39,7 @@ class ServerSide:
     def run(self, path: str, options: dict[str, Any]) -> None:
         project, own = Project(path), flattened(options["own_settings"])
         config = project.run_config({**flattened(options["run_settings"]), **own}, own)
+        self._project, self._options = project, options
         adopt_identity()
         if (server := project.load("serverapp")) is not None:
             run_server(server, context_of(config), self._follow)
@@ -49,8 +54,12 @@ class ServerSide:
         stop_polling()
         # The code after training may print or save what the accountant has spent.
         tell_of_accountants(reachable([plan.strategy]))
-        self._answer(rounds=plan.rounds, evaluates=plan.evaluates)
-        first = Messages(plan).first_arrays()
+        facts = read_facts(self._options)
+        messages = Messages(plan, None if facts is None or self._options["replaces_logic"] else facts.sites)
+        first = messages.first_arrays()
+        if self._options["is_led"]:
+            return self._lead(plan, first)
+        self._answer(rounds=plan.rounds, evaluates=plan.evaluates, lead=self._describe_lead(plan, messages, first))
         for line in sys.stdin:
             request = json.loads(line)
             arrays = _read(request["model"], first)
@@ -59,6 +68,30 @@ class ServerSide:
             self._score(plan, request["round"], arrays)
         # There is no result, so the code after training must not run.
         os._exit(0)
+
+    def _describe_lead(self, plan: Plan, messages: Messages, first: dict[str, Any] | None) -> dict[str, Any] | None:
+        facts = read_facts(self._options)
+        if facts is None or not facts.can_be_led or self._options["replaces_logic"]:
+            return None
+        logic = Logic(plan)
+        release_accountants(reachable([plan.strategy]))
+        found = logic.find_lead(messages, first or {"0": numpy.zeros(1)}, facts)
+        if found is None or logic.differences:
+            # The app's trial, which follows, refuses it.
+            return None
+        return {"reason": found.reason, "scores": self._needs_scores(plan, logic), "sites_min": found.sites_min}
+
+    def _needs_scores(self, plan: Plan, logic: Logic) -> bool:
+        return logic.reads_test_scores and 0 not in plan.values("fraction_evaluate") and evaluates(load_client(self._project))
+
+    def _lead(self, plan: Plan, first: dict[str, Any] | None) -> Any:
+        logic = Logic(plan)
+        needs_scores = self._needs_scores(plan, logic)
+        self._answer(rounds=plan.rounds, evaluates=False)
+        run = LedRun(self._answer, lambda path: _read(path, first), first or {}, needs_scores)
+        result = lead(plan, run, logic.aggregation.kept)
+        run.finish()
+        return result
 
     def _score(self, plan: Plan, number: int, arrays: dict[str, Any]) -> None:
         from flwr.common import ndarrays_to_parameters

@@ -61,6 +61,13 @@ class Classes:
             self._modules[name] = next((Module(path, name) for path in paths if name and path.is_file()), None)
         return self._modules[name]
 
+    def list_methods(self, name: str) -> list[str]:
+        """Returns the methods of a class that the folders define."""
+        owner, _, last = name.rpartition(".")
+        module = None if name.startswith("nvflare.") else self.module(owner)
+        body = module.classes[last].body if module is not None and last in module.classes else []
+        return [node.name for node in body if isinstance(node, ast.FunctionDef)]
+
     def lineage(self, name: str, seen: tuple[str, ...] = ()) -> Iterator[str]:
         """Yields the full names of a class and of its ancestors, as far as the folders define them."""
         yield name

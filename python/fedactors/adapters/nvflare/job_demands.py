@@ -33,7 +33,7 @@ def demands_of_job(script: str) -> list[Demand]:
     files = JobFiles(script)
     demands: list[Demand] = []
     is_encrypted = False
-    for file, name, is_filter in dict.fromkeys(files.uses()):
+    for file, name, is_filter in dict.fromkeys(use[:3] for use in files.uses()):
         lineage = [each for each in files.classes.lineage(name) if each.startswith("nvflare.")] if name else []
         bases = [each.rpartition(".")[2] for each in lineage]
         source = f"{name.rpartition('.')[2]} in {file}" if name else file

@@ -6,7 +6,8 @@ import ast
 import os
 import re
 from pathlib import Path
-from typing import Iterator, NamedTuple
+from types import MappingProxyType
+from typing import Any, Iterator, Mapping, NamedTuple
 
 from .classes import Classes, Module
 
@@ -24,6 +25,10 @@ class Use(NamedTuple):
     name: str | None
     #: Whether the job attaches it as a filter.
     is_filter: bool
+    #: Its named arguments. A value that the file does not spell out is its syntax.
+    arguments: Mapping[str, Any] = MappingProxyType({})
+    #: Whether it is created only under a condition.
+    is_optional: bool = False
 
 
 class JobFiles:
@@ -68,9 +73,12 @@ class JobFiles:
         texts = [node.value for node in module.nodes if isinstance(node, ast.Constant) and isinstance(node.value, str)]
         if not is_run and self._is_for_another_script(" ".join(texts)):
             return
+        choices = (node for node in module.nodes if isinstance(node, ast.If) and node.orelse)
+        optional = {part for choice in choices for part in ast.walk(choice)}
         for call in (node for node in module.nodes if isinstance(node, ast.Call)):
             if not is_run:
-                yield Use(path.name, module.name_of(call.func), False)
+                arguments = {each.arg: _read_literal(module.values_of(each.value)) for each in call.keywords if each.arg}
+                yield Use(path.name, module.name_of(call.func), False, arguments, call in optional)
             for value in (each for argument in _attached(call) for each in module.values_of(argument)):
                 yield Use(path.name, module.name_of(value.func) if isinstance(value, ast.Call) else None, True)
 
@@ -83,6 +91,29 @@ def _read(path: Path) -> str:
         if isinstance(error, PermissionError) and "FEDACTORS_SHARED_FILE" in os.environ:
             raise
         return ""
+
+
+def _read_literal(values: list[ast.expr]) -> Any:
+    try:
+        return ast.literal_eval(values[0]) if len(values) == 1 else values[0]
+    except (ValueError, TypeError):
+        return values[0]
+
+
+def _read_arguments(text: str) -> dict[str, Any]:
+    """Reads the `args` of the component whose class a configuration has just named."""
+    found = re.match(r"""[^{}\[\]]*?\bargs["']?\s*[:=]?\s*\{""", text)
+    body, depth = "", 1
+    for letter in text[found.end() :] if found else "":
+        depth += {"{": 1, "[": 1, "}": -1, "]": -1}.get(letter, 0)
+        if not depth:
+            break
+        # Only whether a nested value is empty matters.
+        body += letter if depth == 1 and letter not in "}]" else "x" * (letter.isalnum())
+    pairs = re.findall(r"""["']?(\w+)["']?[ \t]*(?:[:=]|(?=x))[ \t]*("[^"]*"|[^,\n]*)""", body)
+    words = {"null": None, "true": True, "false": False}
+    values = ((name, value.strip().strip("\"'")) for name, value in pairs)
+    return {name: int(value) if value.isdigit() else words.get(value, value) for name, value in values}
 
 
 def _attached(call: ast.Call) -> list[ast.expr]:
@@ -98,9 +129,10 @@ def _in_config(file: str, text: str) -> Iterator[Use]:
     """Reads HOCON, JSON and YAML alike, because a site need not have their parsers."""
     parts = [(text, False), *((_block(text[found.end() :], found), True) for found in _FILTERS.finditer(text))]
     for part, is_filter in parts:
-        for name in _CLASS.findall(part):
+        for found in _CLASS.finditer(part):
             # A class without a module is one of NVFlare's.
-            yield Use(file, name if "." in name else f"nvflare.{name}", is_filter)
+            name = found[1] if "." in found[1] else f"nvflare.{found[1]}"
+            yield Use(file, name, is_filter, _read_arguments(part[found.end() :]))
 
 
 def _block(rest: str, key: re.Match[str]) -> str:

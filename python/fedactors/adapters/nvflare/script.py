@@ -18,11 +18,13 @@ from .._first_round import RoundWatch, as_first, begin_again
 from .._loop import Turn, for_site, serve_client, site_name
 from .._protections import Protections
 from .._results import Result, numbers_of, weight_of
+from .._server_logic import read_facts, require_same_model
 from .._tensors import Tensors, watching_state_dicts
 from . import api, modules
 from .exchange import Exchange, Request
 from .first_model import first_model
 from .job_demands import demands_of_job
+from .job_logic import list_differences
 from .types import ConfigKey, MetaKey
 
 # Entries of a result's meta that NVFlare's own classes add, or that are used here.
@@ -64,6 +66,8 @@ class Script:
         record = _record.beside(path, options)
         demands = demands_of_job(path) if record is None else record["protections"]
         Protections(options).require(demands)
+        if record is None:
+            require_same_model(list_differences(path, read_facts(options)), options)
         if options.get("record_to"):
             _record.write(options["record_to"], demands)
         self._exchange = api.exchange = Exchange(path)
@@ -103,8 +107,14 @@ class Script:
         self._exchange.finish()
 
     def _train(self, turn: Turn) -> Result:
+        is_empty = False
+
         def take(model: Any) -> None:
-            if not isinstance(model.params, Mapping) or not model.params:
+            nonlocal is_empty
+            # NVFlare's FedAvg leaves out an empty result, which is how a site without rows answers.
+            if is_empty := isinstance(model.params, Mapping) and not model.params:
+                return
+            if not isinstance(model.params, Mapping):
                 raise ShareableError("the script sent no tensors for a train task. Send FLModel(params=model.state_dict())")
             if model.optimizer_params:
                 not_carried_over("optimizer_params of the script's FLModel", "Only params and metrics leave the site")
@@ -113,6 +123,8 @@ class Script:
         is_late = turn.round > 1 and not self._exchange.is_set_up
         self._exchange.is_set_up = True
         weight, metrics = self._train_late(turn, take) if is_late else self._ask("train", turn, take)
+        if is_empty:
+            return Result(0, {})
         if weight is None and metrics:
             warn_once(
                 "the script states no NUM_STEPS_CURRENT_ROUND in the meta of its FLModel, so its count is 1. A node withholds "

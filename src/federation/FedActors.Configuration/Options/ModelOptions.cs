@@ -207,6 +207,8 @@ internal sealed record TrainerOptions
 
     public IReadOnlyList<string> WaivedProtections { get; init; } = [];
 
+    public bool ReplacesServerLogic { get; init; }
+
     public TimeSpan SilenceMax { get; init; } = TimeSpan.FromMinutes(10);
 
     public long? MemoryBytesMax { get; init; }

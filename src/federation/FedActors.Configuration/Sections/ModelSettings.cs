@@ -260,6 +260,11 @@ internal static class TrainerSettings
             + "clipping, secure-aggregation and filters. The site refuses a run that lacks any other protection that is asked "
             + "for. A submitted run cannot set this for a site.")
             .OmittedIfUsual().In(OrStart(Model(ModelKind.Flower, ModelKind.Nvflare)))
+        .Set("replace-server-logic", Flag, o => o.ReplacesServerLogic,
+            "Whether FedActors' aggregation, selection and rounds replace those of a Flower app's server or an NVFlare job, "
+            + "although the model then differs from the framework's. If false, logic that FedActors cannot run is refused. "
+            + "Protections have their own waiver.")
+            .OmittedIfUsual().In(OrStart(Model(ModelKind.Flower, ModelKind.Nvflare)))
         .Set("examples-max", Long(1, (1L << 29) - 1).OrNull(5_000_000), o => o.ExamplesMax,
             "The maximum number of examples that the script may report for a task (task.count). null uses the number of "
             + "examples in the site's data, or 1048575 if the script counts its own examples. A larger limit reduces the "

@@ -264,6 +264,15 @@ internal static class RunSettings
             "The maximum absolute change of any parameter in an update; an update with a larger change is refused. This limit "
             + "also determines the fixed-point precision with which updates are summed: a lower limit gives more precise sums.")
             .CountsAlways().In(RunOrRegion)
+        .Set("update-value-grows", Flag, o => o.GrowsValueLimit,
+            "Whether run.update-value-max is only the first limit. A round is then repeated with a higher one if most sites need "
+            + "it, or if a site exceeds the first limit at most 16 times. The default is true for code that loads its own data, "
+            + "unless run.update-value-max is set. It has no effect with client-level privacy or in an asynchronous mode.")
+            .CountsNever().OmittedIfUsual().In(TheRun)
+        .Set("led-by-app", Flag, o => o.IsLedByApp,
+            "Whether each round waits for the Flower app's server, which then runs in fedactors up or fedactors start. With "
+            + "--model, init and start set this if the server chooses sites, follows the results or can stop early.")
+            .OmittedIfUsual().In(TheRun & Model(ModelKind.Flower))
         .Set("examples-max", Long(1, (1L << 29) - 1), o => o.ExamplesMax,
             "The maximum weight of a site, in examples. A site with more examples is weighted as if it had this many.")
             .CountsAlways().In(TheRun | (Nodes & When("synthetic updates", o => o.DrawsUpdates)))

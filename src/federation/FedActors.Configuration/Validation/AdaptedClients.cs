@@ -44,8 +44,21 @@ internal static class AdaptedClients
         ["weight_scale"] = options.Trainer.WeightScale,
         ["protection"] = (options.Protection ?? ProtectionOffer.Of(options.Run)).ToJson(),
         ["waived"] = new JsonArray([.. options.Trainer.WaivedProtections.Select(name => (JsonNode)name)]),
+        ["replaces_logic"] = options.Trainer.ReplacesServerLogic,
+        ["is_led"] = options.Run.IsLedByApp,
+        ["run"] = options.Site is null ? DescribeRun(options) : null,
         ["is_server_side"] = isServerSide,
         ["run_settings"] = options.Trainer.RecordsServer || isServerSide ? JsonNode.Parse(options.Model.Settings) : null,
         ["own_settings"] = JsonNode.Parse(options.Trainer.Settings),
     }.ToJsonString();
+
+    /// <summary>Returns the fields of the adapter's <c>RunFacts</c>. A node does not know them.</summary>
+    private static JsonObject DescribeRun(FederationOptions options) => new()
+    {
+        ["sites"] = options.Data.Centres,
+        ["cohort"] = options.Run.SelectsAll ? options.Data.Centres : options.Run.CohortSize,
+        ["rounds"] = options.Run.RoundsMax,
+        ["quorum"] = options.Run.UploadsMin,
+        ["can_be_led"] = options.Run is { Privacy: null, Versions: null },
+    };
 }

@@ -91,6 +91,12 @@ internal sealed partial class FileRules
                 + "fedavg.")
             .Refuse("training.parameters", Model.Trained.Count > 0,
                 $"with model.kind = {Kind} the client chooses which tensors it trains and sends. Remove the setting.");
+        rules.With("A run that a Flower app leads", Run.IsLedByApp && !isNode)
+            .Refuse("run.led-by-app with privacy, late updates, another strategy or another mode",
+                Run is not { Privacy: null, Versions: null, Late: LateUpdatePolicy.Refuse } || Name != "fedavg",
+                "the app's server decides each round, which needs strategy.name = fedavg, run.mode = rounds, a fixed "
+                + "run.deadline without late updates, and no privacy.mechanism. Remove the other settings, or accept FedActors' "
+                + "rounds instead of the app's with trainer.replace-server-logic = true.");
         rules.With("Synthetic updates")
             .Refuse("model.kind whose parameters only the sites know", Model.IsKnownToSites && options.SyntheticTraining,
                 $"found {Kind}, which is trained by a separate process; only that process knows the model's parameters, and it "

@@ -39,7 +39,8 @@ internal static class InProcessFederation
         {
             Clients = options.Clients, CapabilitiesOf = site => described.ElementAtOrDefault(site.Value),
         };
-        using var host = new InProcessHost(options.Run.ForModel(task.Shape), sites, journal);
+        using InProcessLead? lead = task.Processes?.Ready.NeedsServer == true ? new(options, task, journal, models) : null;
+        using var host = new InProcessHost(options.Run.ForModel(task.Shape) with { IsLedByApp = lead is not null }, sites, journal);
         host.RequireConfiguration(options.Configuration);
         log.SetOrigin(host.Clock.Now());
         log.SetMembers(task.Centres);
@@ -54,8 +55,9 @@ internal static class InProcessFederation
             {
                 contributions?.Observe(happened);
                 log.Observe(now, happened);
+                lead?.Observe(happened);
             },
         };
-        return host.Run(ports, options.Configuration, stop);
+        return host.Run(ports, options.Configuration, stop, lead is null ? null : lead.Start);
     }
 }

@@ -64,9 +64,12 @@ internal sealed class InProcessHost : IDisposable
 
     /// <summary>Starts the run, or resumes it after the last round in the journal, and returns when the run has ended.</summary>
     /// <param name="stop">Stops the run within two seconds. Committed rounds are kept.</param>
-    public RunEnd Run(AggregatorPorts ports, Sha256Digest configuration, CancellationToken stop)
+    /// <param name="started">Receives the aggregator.</param>
+    public RunEnd Run(
+        AggregatorPorts ports, Sha256Digest configuration, CancellationToken stop, Action<IInbox<RunInput>>? started = null)
     {
         IInbox<RunInput> aggregator = SpawnAll(ports, configuration);
+        started?.Invoke(aggregator);
         using (stop.Register(() => aggregator.Tell(new RunInput.StopRequested("stopped on request"))))
         {
             ((IAsyncResult)_ended.Task).AsyncWaitHandle.WaitOne();

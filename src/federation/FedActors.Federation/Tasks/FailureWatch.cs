@@ -27,7 +27,7 @@ internal sealed class FailureWatch(bool answersQueries, Action<NodeFailure> decl
         }
 
         // A node that cannot train can still score models and receive the final one.
-        if (input.Failure is not { } failure || failure == NodeFailure.TrainingMemory)
+        if (input.Failure is not { } failure || failure is NodeFailure.TrainingMemory or NodeFailure.NoExamples)
         {
             return;
         }

@@ -32,6 +32,9 @@ internal sealed class ServerApp : IDisposable
     /// <summary>Whether the app has a function that scores the rounds' models.</summary>
     public bool Evaluates { get; private set; }
 
+    /// <summary>What leading the run would take; null if the app's recorded messages are enough.</summary>
+    public LeadTerms? Lead { get; private set; }
+
     /// <summary>Whether this machine has the files of a Flower app for these settings.</summary>
     public static bool IsAtHand(ModelOptions model) => model.Kind == ModelKind.Flower && File.Exists(LocalCode.PathOf(model));
 
@@ -52,6 +55,8 @@ internal sealed class ServerApp : IDisposable
             }
 
             (app.Rounds, app.Evaluates) = ((int?)plan["rounds"], (bool?)plan["evaluates"] == true);
+            app.Lead = plan["lead"] is { } lead
+                ? new LeadTerms((string)lead["reason"]!, (bool)lead["scores"]!, (int?)lead["sites_min"]) : null;
             return app;
         }
         catch
@@ -81,6 +86,25 @@ internal sealed class ServerApp : IDisposable
         }
 
         return metrics.ToDictionary(metric => metric.Key, metric => (double?)metric.Value ?? double.NaN);
+    }
+
+    /// <summary>Tells a leading app the last round's result. Returns its instruction, or null if its training has ended.</summary>
+    /// <param name="sites">The sites that it can choose.</param>
+    /// <exception cref="MalformedInputException">The app fails.</exception>
+    public RoundInstruction? Continue(int round, LedRound last, IReadOnlyList<int> sites)
+    {
+        JsonObject news = AppLeader.SplitMetrics(last.Metrics);
+        (news["model"], news["replies"], news["scores_own_model"]) = (last.Model, last.Sites, last.ScoresOwnModel);
+        news["sites"] = new JsonArray([.. sites.Select(site => (JsonNode)site)]);
+        Write(news);
+        if (Read()?["messages"] is not JsonArray messages)
+        {
+            return null;
+        }
+
+        var instruction = new RoundInstruction(round, [.. messages.Select(message => message!["content"]!.ToJsonString())],
+            messages is [{ } only] && only["site"] is null ? null : [.. messages.Select(message => (int)message!["site"]!)]);
+        return instruction.Validate() is { } flaw ? throw Failure($"{flaw}. Send less in the configuration") : instruction;
     }
 
     /// <summary>Lets the strategy return this model, and waits for the code after it.</summary>
@@ -141,3 +165,8 @@ internal sealed class ServerApp : IDisposable
         return _process.ExitCode == 0 ? null : throw Failure(_lastLine is "" ? $"exit code {_process.ExitCode}" : _lastLine);
     }
 }
+
+/// <param name="Reason">A clause that names the part of the app which must run beside the rounds.</param>
+/// <param name="NeedsScores">Whether each of the app's rounds needs a second one, in which the sites only score its model.</param>
+/// <param name="SitesMin">The fewest sites that the app is known to choose; null if it chooses all.</param>
+internal sealed record LeadTerms(string Reason, bool NeedsScores, int? SitesMin);

@@ -8,13 +8,21 @@ internal sealed class ServerStarter : IDisposable
     private Action<string>? _heard;
     private ServerApp? _waiting;
 
-    /// <summary>Returns the app's number of rounds, and keeps the app waiting for <see cref="Start"/>.</summary>
+    /// <summary>Returns what the app asks of a run, and keeps the app waiting for <see cref="Start"/>.</summary>
     /// <exception cref="MalformedInputException">The app fails.</exception>
-    public int? ReadRounds(FederationOptions run)
+    public (int? Rounds, LeadTerms? Lead) ReadPlan(FederationOptions run)
     {
         Dispose();
         _waiting = ServerApp.Start(run, Hear, CancellationToken.None);
-        return _waiting?.Rounds;
+        (int?, LeadTerms? Lead) plan = (_waiting?.Rounds, _waiting?.Lead);
+        if (plan.Lead is not null)
+        {
+            // The strategy has been tried on placeholders, which has changed its state.
+            Dispose();
+            _printed.Clear();
+        }
+
+        return plan;
     }
 
     /// <summary>Returns the waiting app, or else starts it. The caller owns it.</summary>

@@ -13,7 +13,7 @@ internal sealed class ParticipationReport(FleetEstimate fleet, RunOptions run, F
 
     private readonly Slowness _slowness = new(fleet, run);
 
-    private enum Cause { Slowness, Outage, Absence, Refusal, Objection, Failure, Memory, Masks }
+    private enum Cause { Slowness, Outage, Absence, Refusal, Objection, Failure, Memory, Masks, NoExamples }
 
     /// <summary>The command that changes the run, without its options; null if the run cannot be changed any more.</summary>
     public string? SteerCommand { get; init; }
@@ -228,6 +228,7 @@ internal sealed class ParticipationReport(FleetEstimate fleet, RunOptions run, F
     private Cause FindCause(SiteShare share, SiteEstimate site) => site switch
     {
         { LacksMemory: true } => Cause.Memory,
+        { LacksExamples: true } when site.Refused >= Math.Max(site.Absent, site.Late) => Cause.NoExamples,
         _ when site.Late >= Math.Max(site.Absent, site.Refused) => Cause.Slowness,
         { Limit.Layers: not null } when run.HidesUpdates && site.Absent < site.Refused => Cause.Masks,
         _ when FindFailure(share.Name) is not null => Cause.Failure,
@@ -245,6 +246,7 @@ internal sealed class ParticipationReport(FleetEstimate fleet, RunOptions run, F
         Cause.Absence => new("absence", "it was absent"),
         Cause.Failure when FindFailure(share.Name) is { } failure => new(SiteEvents.Name(failure), failure.Describe()),
         Cause.Memory => new(SiteEvents.Name(NodeFailure.Memory), NodeFailure.TrainingMemory.Describe()),
+        Cause.NoExamples => new(SiteEvents.Name(NodeFailure.NoExamples), NodeFailure.NoExamples.Describe()),
         Cause.Masks => new("masks", "its node has memory only for the later layers, and the masks would then hide the other "
             + "sites' earlier layers among too few sites"),
         Cause.Objection => new("refusal", "it has declined the run or has not approved it"),

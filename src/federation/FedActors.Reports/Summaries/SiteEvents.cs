@@ -11,7 +11,12 @@ internal static class SiteEvents
     {
         IReadOnlyList<Incident> incidents = fleet.Incidents.GetValueOrDefault(site) ?? [];
         bool owesUpdate = fleet.Sites.GetValueOrDefault(site)?.OverdueSeconds > 0;
-        bool lacksMemory = fleet.Sites.GetValueOrDefault(site) is { LacksMemory: true };
+        NodeFailure? lack = fleet.Sites.GetValueOrDefault(site) switch
+        {
+            { LacksMemory: true } => NodeFailure.Memory,
+            { LacksExamples: true } => NodeFailure.NoExamples,
+            _ => null,
+        };
         SiteEvent Convert(Incident incident, int index)
         {
             int last = incident.IsOpen ? Math.Max(incident.LastRound, fleet.LastRound) : incident.LastRound;
@@ -22,7 +27,7 @@ internal static class SiteEvents
                 _ => false,
             };
             bool hasFailed = failure is not null && incident.Cause == IncidentCause.Goodbye;
-            NodeFailure? shortage = lacksMemory && incident.Cause == IncidentCause.Declined ? NodeFailure.Memory : null;
+            NodeFailure? shortage = incident.Cause == IncidentCause.Declined ? lack : null;
             return new SiteEvent(hasFailed ? IncidentCause.Failure : incident.Cause, incident.FirstRound, last)
             {
                 Failure = hasFailed ? failure : shortage,

@@ -26,6 +26,9 @@ internal sealed record RunActivity
     /// <summary>The number of sites for which the next round waits; null if it waits for no number.</summary>
     public int? SitesNeeded { get; init; }
 
+    /// <summary>What the next round asks of the app's server; null if it waits for nothing of the kind.</summary>
+    public InstructionRequest? Request { get; init; }
+
     /// <summary>What holds the rounds up; null if nothing does.</summary>
     public RunNotice? Notice { get; init; }
 
@@ -48,7 +51,9 @@ internal sealed record RunActivity
             Wait(new RunNotice.NextShift(shifts.Members, shifts.Needed, options.Run.UploadsMin)) with { SitesNeeded = null },
         RunEvent.WaitingForMembers waiting => WaitForSites(waiting.Members, waiting.Needed, options.SteeredRun),
         RunEvent.WaitingForAbove region => Wait(new RunNotice.AboveIsBusy(region.Round?.Value)) with { SitesNeeded = null },
-        RunEvent.RoundStarted started => Open(started.Plan),
+        RunEvent.InstructionAwaited awaited =>
+            Wait(new RunNotice.AppServerAwaited()) with { SitesNeeded = null, Request = awaited.Request },
+        RunEvent.RoundStarted started => Open(started.Plan) with { Request = null },
         RunEvent.ClientsInvited invited => this with { OpenRound = invited.Plan },
         RunEvent.Postponed moved => this with { OpenRound = moved.Plan, Pace = Pace.Postpone(moved.Delay) },
         RunEvent.SlotReopened when Notice is RunNotice.SitesMissing => this with { Phase = RunPhase.Collecting, Notice = null },

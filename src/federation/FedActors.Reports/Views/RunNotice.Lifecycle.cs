@@ -31,6 +31,15 @@ internal abstract partial record RunNotice
         public override Advice Next => $"no action is needed: this run begins when that run has ended";
     }
 
+    public sealed record AppServerAwaited : RunNotice
+    {
+        public override string Cause => "the Flower app's server has not decided on the next round yet";
+
+        public override string CauseForSites => Cause;
+
+        public override Advice Next => $"that server runs in the command that began the run, so repeat the command if it has ended";
+    }
+
     public sealed record Paused : RunNotice
     {
         public override string Cause => "an operator has paused the run";

@@ -44,6 +44,10 @@ internal sealed class ProcessTrainer(TrainerProcesses processes, int centre, Exa
         return Decline(failed.Reason);
     }
 
+    /// <summary>Returns the outcome of a task without examples. Its text says nothing that the site's code has written.</summary>
+    public static TrainingOutcome.Failed Skip(TrainingTask task) =>
+        new($"{task.Client} skips round {task.Round}: {NodeFailure.NoExamples.Describe()}.") { Failure = NodeFailure.NoExamples };
+
     private static TrainingOutcome.Failed Decline(string reason) => new(reason) { Failure = NodeFailure.TrainingMemory };
 
     private bool CanPassForward(ReadOnlySpan<float> model)
@@ -152,13 +156,17 @@ internal sealed class ProcessTrainer(TrainerProcesses processes, int centre, Exa
 
     private TrainingOutcome Checked(string what, TrainingTask task, TrainerMessage.Trained trained, Evaluation? received, ReadOnlySpan<float> model, Span<float> update)
     {
+        if (trained.Examples < 1)
+        {
+            return Skip(task);
+        }
+
         LocalTraining local = task.Local;
         (IReadOnlyList<NamedMetric>? metrics, string? problem) = ScriptMetrics.Admit(trained.Metrics, trained.Problem);
         processes.WarnOnce(problem, toOutput: true);
         return trained.Loss is { } loss && !double.IsFinite(loss) ? Diverged($"the loss is {loss}")
             : processes.Tensors.MakeUpdate(task, trained, model, update) is { } tensor ? Diverged(
                 $"{(processes.IsCarried ? "the update" : tensor)} contains non-finite values")
-            : trained.Examples < 1 ? new TrainingOutcome.Failed($"{what} used no examples. Check the script's batches.")
             : trained.Examples > Declared && (processes.Ready.HasState || processes.IsCarried) ? new TrainingOutcome.Failed(
                 $"{what} used more examples than the site declared, so its update cannot be weighted correctly in the round's "
                 + "sum. Set trainer.examples-max to the largest number of examples that a task can use.")
@@ -216,6 +224,7 @@ internal sealed class ProcessTrainer(TrainerProcesses processes, int centre, Exa
             Site = processes.NameOf(centre),
             Strategy = local.Strategy?.Name,
             Stated = processes.Stated,
+            Instruction = local.Instruction,
             Seed = new SeededRandom(task.RunSeed + ((ulong)task.Draw << 32), task.Round.Value, task.Client.Value, RandomPurpose.BatchOrder).NextUInt32(),
             Epochs = local.Epochs,
             BatchSize = local.BatchSize,

@@ -124,6 +124,10 @@ public static class TrainerMessage
         /// <summary>Whether the trainer supports <see cref="Evaluate.WantsInputsOf"/>.</summary>
         public bool MeasuresInputs { get; init; }
 
+        /// <summary>Whether the trainer is a Flower client whose server must lead a run in this process.</summary>
+        [JsonInclude, JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+        internal bool NeedsServer { get; init; }
+
         /// <summary>Whether the trainer has its own test examples.</summary>
         public bool HasTests { get; init; }
 
@@ -293,6 +297,10 @@ public static class TrainerMessage
         /// The names of the settings that the run sets explicitly: any of learning_rate, epochs and batch_size.
         /// </summary>
         public IReadOnlyList<string>? Stated { get; init; }
+
+        /// <inheritdoc cref="LocalTraining.Instruction"/>
+        [JsonInclude, JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+        internal string? Instruction { get; init; }
 
         /// <summary>
         /// The random seed for batches and all other randomness. It differs for each round and site, and for each task of a

@@ -61,26 +61,28 @@ internal static class RunDefaults
         return [.. settings];
     }
 
-    /// <summary>Returns the rounds that a Flower app asks of its strategy, unless the user has stated others.</summary>
-    /// <param name="run">The run without this default, with this machine's Python.</param>
+    /// <summary>Returns the settings that a Flower app's server asks for, unless the user has stated others.</summary>
+    /// <param name="run">The run without these defaults, with this machine's Python.</param>
     /// <param name="server">Keeps the app's server for the run; null if the caller will not run it.</param>
-    public static string[] ChooseRounds(ConfigSection stated, FederationOptions run, ServerStarter? server = null)
+    public static string[] ChooseForApp(Func<string, bool> isStated, FederationOptions run, ServerStarter? server = null)
     {
-        if (stated.HasValue("run.rounds") || !ServerApp.IsAtHand(run.Model))
+        (int? rounds, LeadTerms? lead) = ReadPlan(run, server);
+        int? needed = lead is { NeedsScores: true } ? 2 * rounds : rounds;
+        List<string> settings = needed > 0 ? [$"run.rounds={needed}"] : [];
+        if (lead is not null && !run.Run.IsEvaluation)
         {
-            return [];
+            if (isStated("run.rounds") && run.Run.RoundsMax >= rounds && run.Run.RoundsMax < needed)
+            {
+                throw new UsageException($"{lead.Reason}, so each of the app's {rounds} rounds is followed by one in which the "
+                    + $"sites only score its model. Set run.rounds = {needed}, or remove that setting.");
+            }
+
+            // Flower waits for every site that it has chosen.
+            settings.AddRange(["run.led-by-app=true", "run.deadline=1h"]);
+            settings.AddRange(LowerQuorum(lead, run.Run.UploadsMin, isStated("run.uploads-min")));
         }
 
-        try
-        {
-            using var own = new ServerStarter();
-            return (server ?? own).ReadRounds(run) is > 0 and var rounds ? [$"run.rounds={rounds}"] : [];
-        }
-        catch (MalformedInputException)
-        {
-            // The app runs again for the initial model, and that reports the error with its advice.
-            return [];
-        }
+        return [.. settings.Where(setting => !isStated(setting.Split('=')[0]))];
     }
 
     /// <summary>Returns the setting that makes a run ask for its time column, unless that is stated or excluded.</summary>
@@ -179,6 +181,39 @@ internal static class RunDefaults
         }
 
         return settings;
+    }
+
+    private static string[] LowerQuorum(LeadTerms lead, int quorum, bool isStated)
+    {
+        if (lead.SitesMin is not { } sites || sites >= quorum)
+        {
+            return [];
+        }
+
+        // A single site's update cannot be masked, so only the user can choose that.
+        return !isStated && sites >= SecAggSetting.PairSize ? [$"run.uploads-min={sites}"]
+            : throw new UsageException($"{lead.Reason}, and a round then has {sites} of the {quorum} sites that the run needs. "
+                + $"Set run.uploads-min = {sites}, which for one site means no masks. To ask every site instead, set "
+                + "trainer.replace-server-logic = true.");
+    }
+
+    private static (int? Rounds, LeadTerms? Lead) ReadPlan(FederationOptions run, ServerStarter? server)
+    {
+        if (!ServerApp.IsAtHand(run.Model))
+        {
+            return default;
+        }
+
+        try
+        {
+            using var own = new ServerStarter();
+            return (server ?? own).ReadPlan(run with { Run = run.Run with { IsLedByApp = false } });
+        }
+        catch (MalformedInputException)
+        {
+            // The app runs again for the initial model, and that reports the error with its advice.
+            return default;
+        }
     }
 
     private static bool HasRounds(ConfigSection stated) => stated.String("run.mode", "rounds") == "rounds";

@@ -114,7 +114,7 @@ internal sealed class RunComposer(ClusterConnection cluster, ServerStarter? serv
         string[] settings = plan.Complete(name, sites);
         ConfigSection root = RemoteRun.Parse(settings);
         FederationOptions tried = RunUpload.WithOwnPython(cluster.Module.Reader.ReadForCluster(root, installed), cluster);
-        root = RemoteRun.Parse([.. settings, .. RunDefaults.ChooseRounds(root, tried, server)]);
+        root = RemoteRun.Parse([.. settings, .. RunDefaults.ChooseForApp(RemoteRun.Parse([.. stated]).HasValue, tried, server)]);
         FederationOptions run =
             SettingWarnings.Read(cluster.Module.Reader, SettingPlace.Start, root, cluster.Messages, installed);
         cluster.Module.DescribeNeeds(run, sites).ToList().ForEach(cluster.Messages.ReportStatus);

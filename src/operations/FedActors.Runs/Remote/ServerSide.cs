@@ -4,19 +4,17 @@ namespace FedActors.Runs.Remote;
 
 /// <summary>
 /// Runs the server side of a Flower app beside its run on a cluster: the evaluation of each round's model, and the code after
-/// training. It fetches the models as any client would, so the run neither waits for it nor depends on it.
+/// training. It fetches the models as any client would, so the run waits for it only if the app leads the run.
 /// </summary>
 /// <param name="options">The starter's own settings. The code never comes from the cluster.</param>
 internal sealed class ServerSide(ClusterRun run, FederationOptions options, ServerStarter starter, CancellationToken cancellation)
     : IDisposable
 {
-    private const string TrainingPrefix = "train_";
-
     private readonly DirectoryInfo _scratch = Directory.CreateTempSubdirectory("fedactors-server-");
     private readonly Dictionary<int, Dictionary<string, double>> _scores = [];
     private readonly List<(int Round, string Reason)> _unscored = [];
     private ServerApp? _app;
-    private bool _hasStarted;
+    private bool _hasStarted, _hasLed;
     private string? _failure;
     private int _next;
 
@@ -24,6 +22,24 @@ internal sealed class ServerSide(ClusterRun run, FederationOptions options, Serv
 
     /// <summary>Whether a run with these settings has a server side on this machine.</summary>
     public static bool Exists(FederationOptions options) => ServerApp.IsAtHand(options.Model) && !options.Run.IsEvaluation;
+
+    /// <summary>Decides the rounds of a run that the app leads, and returns when it has ended. The app scores its models itself.</summary>
+    public void Lead()
+    {
+        if (_hasLed)
+        {
+            return;
+        }
+
+        // After an error of the connection, a new process of the app hears the earlier rounds again.
+        _app?.Dispose();
+        (_app, _hasStarted) = (null, true);
+        AppLeader.Lead(
+            () => _app = starter.Start(options, Messages.RelayTrainerOutput, cancellation)
+                ?? throw new MalformedInputException("run.led-by-app", "the app has no server. Remove the setting."),
+            new ClusterLead(run, round => Download(run.FetchNetwork(round, cancellation)), cancellation));
+        _hasLed = true;
+    }
 
     /// <summary>Scores the models up to that of this round, beginning with the initial model.</summary>
     public void ScoreUpTo(int round)
@@ -71,18 +87,6 @@ internal sealed class ServerSide(ClusterRun run, FederationOptions options, Serv
 
     private static string Describe(Dictionary<string, double> scores, int round) =>
         SafeText.Line($"the app's server: {MetricText.Named(scores)}, {MetricText.Model(round)}");
-
-    /// <summary>Returns the metrics under the client's own names, as far as their labels show them.</summary>
-    private static JsonObject ToJson(IEnumerable<KeyValuePair<string, double>> labelled)
-    {
-        JsonObject metrics = [];
-        foreach ((string label, double value) in labelled.Where(metric => double.IsFinite(metric.Value)))
-        {
-            metrics.TryAdd(Array.Find(["loss", "accuracy"], name => NamedMetric.LabelOf(name) == label) ?? label, value);
-        }
-
-        return metrics;
-    }
 
     private void Start()
     {
@@ -149,12 +153,9 @@ internal sealed class ServerSide(ClusterRun run, FederationOptions options, Serv
                 // The sites score the exported model after the last round.
                 IReadOnlyDictionary<string, double>? final = sites?.NamedMetricsRound == round.Round ? sites.NamedMetrics : null;
                 KeyValuePair<string, double>[] metrics = [.. final?.ToArray() ?? [], .. round.NamedMetrics?.ToArray() ?? []];
-                ILookup<bool, KeyValuePair<string, double>> isOfTraining =
-                    metrics.ToLookup(metric => metric.Key.StartsWith(TrainingPrefix, StringComparison.Ordinal));
-                history.Add((JsonNode)new JsonObject
-                {
-                    ["round"] = round.Round, ["train"] = ToJson(isOfTraining[true]), ["test"] = ToJson(isOfTraining[false]),
-                });
+                JsonObject entry = AppLeader.SplitMetrics(metrics);
+                entry["round"] = round.Round;
+                history.Add((JsonNode)entry);
             }
 
             next = last.Round + 1;

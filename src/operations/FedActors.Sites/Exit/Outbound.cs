@@ -19,6 +19,7 @@ internal static partial class Outbound
             new AggregatorMessage.TaskDeclined(declined.Key, WithoutException(declined.Reason))
             {
                 IsSpent = declined.IsSpent, OpenedSums = declined.OpenedSums, LacksMemory = declined.LacksMemory,
+                LacksExamples = declined.LacksExamples, Excess = declined.Excess,
             },
         AggregatorMessage.Secured secured => new AggregatorMessage.Secured(secured.Key, secured.Reply),
         AggregatorMessage.UpdateReady ready => new AggregatorMessage.UpdateReady(ready.Key, Of(ready.Note, metrics)),

@@ -30,6 +30,11 @@ internal sealed class QuietTrainer(ITrainer trainer, ILogger log, bool tellsReas
 
     private TrainingOutcome.Failed Withhold(TrainingTask task, TrainingOutcome.Failed failed)
     {
+        if (failed.Failure == NodeFailure.NoExamples)
+        {
+            return Learning.Processes.ProcessTrainer.Skip(task);
+        }
+
         log.Event(LogLevel.Warning, "trainer-trouble", failed.Reason, ("reason", failed.Reason));
 
         // Divergence is reported explicitly, because only the run's operator can fix it.

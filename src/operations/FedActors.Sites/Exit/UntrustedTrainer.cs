@@ -44,6 +44,11 @@ internal sealed class UntrustedTrainer(NodeTask inner, MetricNames names, Action
             };
         }
 
+        if (outcome is TrainingOutcome.Failed { Failure: NodeFailure.NoExamples })
+        {
+            return ProcessTrainer.Skip(task);
+        }
+
         (var failed, TrainerException? cause) = ((TrainingOutcome.Failed)outcome, _failure);
         if (cause is null)
         {

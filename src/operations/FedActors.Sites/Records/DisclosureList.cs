@@ -94,6 +94,9 @@ internal static class DisclosureList
         },
         new(SendingRuns.Rounds.Where("A script with metrics", run => run.Method.WantsMetrics).IfAllowed(SiteMetrics.NamedMetrics),
             Hidden, "the metrics that the script reports for its training and for each round's model on the test data"),
+        new(SendingRuns.Rounds.Where("A script with metrics", run => run.Method.WantsMetrics), None,
+            "a notice if the code has no examples for a round, or if its update exceeds the limit on values, and by which power "
+            + "of 16"),
     ];
 
     private static readonly DisclosedItem[] BeforeSums =

@@ -12,7 +12,7 @@ internal readonly record struct FoldOutcome(
     /// <summary>The reason for the refusal, with a fix if there is one; null if the update was added.</summary>
     public string? Refusal => IsFolded ? null
         : Verdict is FoldResult.ValueNotFinite or FoldResult.ValueOutOfRange
-            ? $"{Message} Lower training.learning-rate, or raise run.update-value-max."
+            ? $"{Message} If such values are sound, raise run.update-value-max. Otherwise lower the learning rate."
         : Message;
 
     internal static FoldOutcome Folded => new(FoldResult.Folded, "");

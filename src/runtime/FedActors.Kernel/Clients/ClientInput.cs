@@ -51,6 +51,9 @@ public abstract record ClientInput
     /// <param name="IsSpoilt">Whether the update itself is invalid, so that masking would fail in any other attempt too.</param>
     public sealed record MaskingFailed(TaskKey Key, string Reason, bool IsSpoilt) : ClientInput
     {
+        /// <inheritdoc cref="AggregatorMessage.TaskDeclined.Excess"/>
+        internal int Excess { get; init; }
+
         /// <summary>The order that gave this result.</summary>
         internal MaskingOrder? Order { get; init; }
     }

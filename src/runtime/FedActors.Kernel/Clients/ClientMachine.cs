@@ -40,6 +40,9 @@ public sealed class ClientMachine(ClientId client, long examples, ClientOptions 
     // Whether no training fits the node's memory. Such tasks are then declined at once, so that no round waits for them.
     private bool _lacksMemory;
 
+    // What a repeated refusal of the declined task says beside its reason.
+    private (bool LacksExamples, int Excess) _declinedFor;
+
     /// <summary>
     /// Whether this client represents a region. A region joins the run only after <see cref="ClientInput.Resized"/>.
     /// </summary>
@@ -112,7 +115,7 @@ public sealed class ClientMachine(ClientId client, long examples, ClientOptions 
             case ClientInput.Trained trained when IsAt(trained.Key, ClientPhase.Training): OnTrained(trained.Update); break;
             case ClientInput.TrainingFailed failed when IsAt(failed.Key, ClientPhase.Training):
                 _lacksMemory |= failed.Failure == NodeFailure.TrainingMemory;
-                Decline(failed.Reason, isOfTraining: true);
+                Decline(failed.Reason, isOfTraining: true, lacksExamples: failed.Failure == NodeFailure.NoExamples);
                 break;
             case ClientInput.Uploaded uploaded when IsAt(uploaded.Key, ClientPhase.Uploading): OnUploaded(uploaded); break;
             case ClientInput.UploadFailed failed when IsAt(failed.Key, ClientPhase.Uploading): RetryLater(failed.Reason); break;
@@ -263,7 +266,10 @@ public sealed class ClientMachine(ClientId client, long examples, ClientOptions 
         _lacksMemory && task.Local.Trains ? NodeFailure.TrainingMemory.Describe() : null;
 
     private void SendRefusal(ClientMessage.TrainTask task, string reason) =>
-        Send(Sum.Decline(task, reason) with { LacksMemory = _lacksMemory });
+        Send(Sum.Decline(task, reason) with
+        {
+            LacksMemory = _lacksMemory, LacksExamples = _declinedFor.LacksExamples, Excess = _declinedFor.Excess,
+        });
 
     private void Accept(ClientMessage.TrainTask task, bool isNewAttempt)
     {
@@ -486,9 +492,9 @@ public sealed class ClientMachine(ClientId client, long examples, ClientOptions 
 
     // 5. End the task, and handle round commits and the end of the run.
 
-    internal void Decline(string reason, bool isOfTraining = false)
+    internal void Decline(string reason, bool isOfTraining = false, bool lacksExamples = false, int excess = 0)
     {
-        _declined = (_task!, reason, isOfTraining);
+        (_declined, _declinedFor) = ((_task!, reason, isOfTraining), (lacksExamples, excess));
         SendRefusal(_task!, reason);
         EndTask(null, reason);
     }

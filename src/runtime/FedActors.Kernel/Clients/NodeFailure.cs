@@ -27,6 +27,10 @@ internal enum NodeFailure
     /// <summary>A forward pass fits, but no training does. The node stays in the run, and declines to train.</summary>
     [JsonStringEnumMemberName("training-memory")]
     TrainingMemory,
+
+    /// <summary>The training code has reported no examples for this task. The node stays in the run, and is asked again.</summary>
+    [JsonStringEnumMemberName("no-examples")]
+    NoExamples,
 }
 
 internal static class NodeFailures
@@ -49,6 +53,7 @@ internal static class NodeFailures
         NodeFailure.Trainer => "its trainer raised an error or crashed",
         NodeFailure.Model => "its model does not fit the run",
         NodeFailure.TrainingMemory => "its node has too little memory to train",
+        NodeFailure.NoExamples => "it has no examples to train on",
         _ => "its node had an unexpected error",
     };
 }

@@ -147,6 +147,7 @@ public sealed class ClientExecutor(
                 IsSpoilt: outcome.Error is ArgumentException)
             {
                 Order = mask.Order, Failure = NodeFailures.FindShortage(outcome.Error),
+                Excess = outcome.Error?.Data[typeof(ValueLimit)] as int? ?? 0,
             });
 
     private static void Answer(StageOrder order, IExecutorHost<ClientInput> host) => host.RunWork(

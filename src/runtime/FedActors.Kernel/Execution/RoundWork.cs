@@ -58,9 +58,13 @@ internal sealed class RoundWork(RoundOptions options, RoundPorts ports, IAggrega
             return new AdmissionResult(AdmissionOutcome.SumLost, "an earlier update was only partly added");
         }
 
+        int excess = 0;
         try
         {
-            refusal ??= Sum.Add(order, body);
+            if (refusal is null && (refusal = Sum.Add(order, body)) is not null && order.GrowingLimit is { } limit)
+            {
+                excess = ValueLimit.CountExcess(ValueLimit.FindLargest(body), limit);
+            }
         }
         catch (Exception error) when (error is not (OutOfMemoryException or InvariantBrokenException))
         {
@@ -76,7 +80,7 @@ internal sealed class RoundWork(RoundOptions options, RoundPorts ports, IAggrega
 
         if (refusal is not null)
         {
-            return new AdmissionResult(AdmissionOutcome.Refused, refusal);
+            return new AdmissionResult(AdmissionOutcome.Refused, refusal) { Excess = excess };
         }
 
         ports.Folded?.Invoke(order, body);

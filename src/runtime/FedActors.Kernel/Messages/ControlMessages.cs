@@ -209,6 +209,14 @@ public abstract record AggregatorMessage
         /// <summary>Whether the site has too little memory to train, so that it will decline every task that trains.</summary>
         [System.ComponentModel.DefaultValue(false)]
         public bool LacksMemory { get; init; }
+
+        /// <summary>Whether the site's code has had no examples for this task. It may have some for the next.</summary>
+        [System.ComponentModel.DefaultValue(false)]
+        public bool LacksExamples { get; init; }
+
+        /// <summary>How often the limit on values must be multiplied by 16 for the site to mask its update; otherwise 0.</summary>
+        [System.ComponentModel.DefaultValue(0), Range(0, 64)]
+        public int Excess { get; init; }
     }
 
     /// <summary>The client's reply in a stage of secure aggregation.</summary>

@@ -102,6 +102,10 @@ internal sealed record SiteEstimate
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool LacksMemory { get; set; }
 
+    /// <summary>Whether the last task that the site has declined had no examples.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool LacksExamples { get; set; }
+
     public double UsefulSeconds { get; set; }
 
     public double WastedSeconds { get; set; }

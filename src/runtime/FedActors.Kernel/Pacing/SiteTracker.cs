@@ -269,6 +269,7 @@ internal sealed class SiteTracker
         (site.Outcome, site.WasTransferring) = (outcome, ended.Task.WasTransferring);
         site.Estimate.Limit = ended.Task.Limit ?? site.Estimate.Limit;
         site.Estimate.LacksMemory = ended.Task.LacksMemory || (site.Estimate.LacksMemory && ended.Task.Steps == 0);
+        site.Estimate.LacksExamples = outcome == SlotOutcome.Declined ? ended.Task.LacksExamples : site.Estimate.LacksExamples;
         if (ended.Task.MayArrive)
         {
             site.Abandon(now);

@@ -106,6 +106,10 @@ public sealed record LocalTraining
     /// <summary>What automatic training asks of the site; null in a run with manual settings.</summary>
     public AutomaticTask? Automatic { get; init; }
 
+    /// <summary>What a Flower app's server tells the site's client, as JSON; null unless that server leads the run.</summary>
+    [MaxLength(RoundInstruction.MessageLengthMax)]
+    public string? Instruction { get; init; }
+
     /// <summary>Whether the task needs a backward pass, and therefore more memory than scoring does.</summary>
     internal bool Trains => Automatic?.Sums is null;
 

@@ -7,4 +7,7 @@ public sealed record AdmissionResult(AdmissionOutcome Kind, string? Detail = nul
 {
     /// <summary>The result for an update that was added to the sum.</summary>
     public static AdmissionResult Added { get; } = new(AdmissionOutcome.Added);
+
+    /// <summary>The <see cref="ValueLimit.CountExcess"/> of a refused update, if the order has asked for it.</summary>
+    internal int Excess { get; init; }
 }

@@ -19,6 +19,9 @@ public sealed record FoldOrder(RoundNumber Into, int Attempt, TaskKey Key, Clien
     /// <summary>The number of training examples that the update's note reports.</summary>
     internal long Examples { get; init; }
 
+    /// <summary>The limit on values, if a refusal must say how far the update exceeds it.</summary>
+    internal double? GrowingLimit { get; init; }
+
     /// <summary>Whether the update is a region's sum.</summary>
     public bool IsRegion { get; init; }
 

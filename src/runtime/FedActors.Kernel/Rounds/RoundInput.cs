@@ -21,6 +21,12 @@ public abstract record RoundInput
     {
         /// <inheritdoc cref="AggregatorMessage.TaskDeclined.LacksMemory"/>
         internal bool LacksMemory { get; init; }
+
+        /// <inheritdoc cref="AggregatorMessage.TaskDeclined.LacksExamples"/>
+        internal bool LacksExamples { get; init; }
+
+        /// <inheritdoc cref="AggregatorMessage.TaskDeclined.Excess"/>
+        internal int Excess { get; init; }
     }
 
     /// <summary>A client has uploaded its update body.</summary>

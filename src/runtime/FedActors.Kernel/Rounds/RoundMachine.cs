@@ -13,6 +13,9 @@ public sealed class RoundMachine
 
     // The update buffer of an asynchronous run; null in a synchronous run.
     private readonly UpdateBuffer? _buffer;
+
+    // How far each update that was too large has exceeded the limit on values.
+    private readonly List<int> _excesses = [];
     private List<RoundEffect> _effects = [];
     private bool _deadlineCame;
 
@@ -41,6 +44,9 @@ public sealed class RoundMachine
     /// <inheritdoc cref="RoundInput.CloseFailed.IsFinal"/>
     internal bool IsFailureFinal { get; private set; }
 
+    /// <summary>The limit on values with which the failed attempt is to be repeated; otherwise null.</summary>
+    internal ValueLimit? RaisedLimit { get; private set; }
+
     /// <summary>The round's record; null until the record is sent to the journal.</summary>
     public RoundRecord? Record { get; private set; }
 
@@ -57,6 +63,10 @@ public sealed class RoundMachine
     internal int Folding { get; private set; }
 
     private Instant Now => Slots.Now;
+
+    /// <summary>Null if the limit is fixed. Noise is calibrated for one scale, and a buffered run has no attempts to repeat.</summary>
+    private ValueLimit? GrowingLimit => _setting.Options is { GrowsValueLimit: true, Versions: null } run && Plan.Privacy is null
+        ? new ValueLimit(run.UsualValueMax ?? run.UpdateValueMax, run.UpdateValueMax) : null;
 
     /// <summary>Starts the attempt: opens the sum and sends a task to each selected client.</summary>
     public void Begin(Instant now, List<RoundEffect> effects) => BeginWithout([], now, effects);
@@ -187,13 +197,22 @@ public sealed class RoundMachine
         bool wasOpen = Slots.IsOpen(input.Key.Slot);
         if (wasOpen)
         {
-            End(input.Key.Slot, SlotOutcome.Declined, input.Reason, lacksMemory: input.LacksMemory);
+            NoteExcess(input.Excess);
+            End(input.Key.Slot, SlotOutcome.Declined, input.Reason, declined: input);
         }
 
         _sum.Leave(input.Key.Slot);
         if (wasOpen)
         {
             CloseIfSettled();
+        }
+    }
+
+    private void NoteExcess(int excess)
+    {
+        if (excess > 0)
+        {
+            _excesses.Add(excess);
         }
     }
 
@@ -338,6 +357,7 @@ public sealed class RoundMachine
             Examples = note.Examples,
             IsRegion = note.Region is not null,
             Keys = Plan.Keys,
+            GrowingLimit = Plan.Masked is null && note.Region is null ? GrowingLimit?.Max : null,
         }));
     }
 
@@ -387,7 +407,10 @@ public sealed class RoundMachine
                 End(slot, SlotOutcome.Counted, null);
                 Answer(slot, UpdateAnswer.Counted);
                 break;
-            case AdmissionOutcome.Refused: Refuse(slot, Slots.NoteOf(slot)!, result.Detail!); break;
+            case AdmissionOutcome.Refused:
+                NoteExcess(result.Excess);
+                Refuse(slot, Slots.NoteOf(slot)!, result.Detail!);
+                break;
             case AdmissionOutcome.BodyMissing: OnBodyMissing(slot); break;
         }
     }
@@ -492,6 +515,13 @@ public sealed class RoundMachine
     {
         if (Folding > 0)
         {
+            return;
+        }
+
+        if ((RaisedLimit = GrowingLimit?.Raise(Slots.CountedSlots, _excesses)) is { } raised)
+        {
+            Fail($"the updates of {_excesses.Count} of {Plan.Slots.Count} sites need a higher limit on values, so the round is "
+                + $"repeated with a limit of {raised.Max:0}. No action is needed");
             return;
         }
 
@@ -649,7 +679,8 @@ public sealed class RoundMachine
     private void Answer(int slot, UpdateAnswer outcome, string? detail = null) =>
         Send(slot, new ClientMessage.Answer(Plan.KeyOf(slot), outcome, detail));
 
-    internal void End(int slot, SlotOutcome outcome, string? detail, bool isCalledOff = false, bool lacksMemory = false)
+    internal void End(
+        int slot, SlotOutcome outcome, string? detail, bool isCalledOff = false, RoundInput.Declined? declined = null)
     {
         Slots.End(slot, outcome, detail);
         SiteScore? score = outcome == SlotOutcome.Counted && !_sum.HidesUpdates ? Slots.NoteOf(slot)?.Score : null;
@@ -659,7 +690,8 @@ public sealed class RoundMachine
         {
             IsCalledOff = isCalledOff,
             Limit = Slots.NoteOf(slot)?.Limit,
-            LacksMemory = lacksMemory,
+            LacksMemory = declined?.LacksMemory == true,
+            LacksExamples = declined?.LacksExamples == true,
             SeemsAlive = Slots.HasHeartbeat(slot) || _setting.Options.HeartbeatInterval == TimeSpan.Zero
                 || Slots.CountedSlots >= Plan.UploadsWanted,
         };

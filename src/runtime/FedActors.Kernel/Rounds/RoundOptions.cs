@@ -150,6 +150,15 @@ public record RoundOptions
     /// <summary>The maximum magnitude of a value in an update, R. It determines the range of the fixed-point sum.</summary>
     public double UpdateValueMax { get; init; } = 1024;
 
+    /// <summary>Whether <see cref="UpdateValueMax"/> is only the first <see cref="ValueLimit"/>.</summary>
+    internal bool GrowsValueLimit { get; init; }
+
+    /// <summary>The <see cref="ValueLimit.Usual"/> size, once the limit has grown.</summary>
+    internal double? UsualValueMax { get; init; }
+
+    /// <summary>Whether each round waits for a <see cref="RoundInstruction"/>.</summary>
+    internal bool IsLedByApp { get; init; }
+
     /// <summary>The maximum example count used to compute a site's weight; below 2^29.</summary>
     public long ExamplesMax { get; init; } = 1L << 28;
 

@@ -69,6 +69,12 @@ public sealed record RoundPlan
     /// <summary>The record whose sum predicts this round's; null if the masks must be wide.</summary>
     internal RoundRecord? Guide { get; init; }
 
+    /// <summary>Whether the limit on values has grown above the run's first one.</summary>
+    internal bool HasRaisedLimit { get; init; }
+
+    /// <summary>Null unless an app's server leads the run.</summary>
+    internal RoundInstruction? Instruction { get; init; }
+
     /// <summary>Whether this attempt repeats one whose sum wrapped.</summary>
     internal bool IsRepetition { get; init; }
 

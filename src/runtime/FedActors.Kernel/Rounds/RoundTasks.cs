@@ -8,8 +8,10 @@ internal sealed class RoundTasks(RoundSetting setting, RunTerms terms)
         PlannedSlot planned = plan.Slots[slot];
         TimeSpan? trainFor = planned.Budget is not { } budget ? null
             : budget.TrainUntil > now ? budget.TrainUntil - now : TimeSpan.Zero;
+        LocalTraining local = plan.Instruction is not { } instruction ? plan.LocalOf(slot)
+            : plan.LocalOf(slot) with { Instruction = instruction.FindMessage(planned.Client) };
         return new ClientMessage.TrainTask(
-            plan.KeyOf(slot), plan.Model, plan.Seed ?? setting.Options.Seed, plan.LocalOf(slot), plan.Deadline - now,
+            plan.KeyOf(slot), plan.Model, plan.Seed ?? setting.Options.Seed, local, plan.Deadline - now,
             trainFor, plan.Masked, terms, planned.Deferred, LastCounted: planned.LastCounted)
         {
             After = setting.Link,

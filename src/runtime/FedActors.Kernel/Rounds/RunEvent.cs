@@ -47,6 +47,9 @@ public abstract record RunEvent
     /// <param name="WasQuiet">Whether its heartbeats had stopped in between.</param>
     internal sealed record MemberAlive(ClientId Client, bool WasQuiet) : RunEvent;
 
+    /// <summary>The next round has enough members, and waits for the app's server.</summary>
+    internal sealed record InstructionAwaited(InstructionRequest Request) : RunEvent;
+
     /// <summary>The run is waiting for more members.</summary>
     public sealed record WaitingForMembers(int Members, int Needed) : RunEvent
     {
@@ -161,4 +164,7 @@ internal readonly record struct TaskFacts(int Steps, Instant? TrainUntil, bool W
 
     /// <inheritdoc cref="AggregatorMessage.TaskDeclined.LacksMemory"/>
     public bool LacksMemory { get; init; }
+
+    /// <inheritdoc cref="AggregatorMessage.TaskDeclined.LacksExamples"/>
+    public bool LacksExamples { get; init; }
 }

@@ -89,6 +89,9 @@ public abstract record RunInput
     /// <param name="TurnsMax">The number of sites for whose turn the run may wait; null if that is not limited.</param>
     internal sealed record Steer(Steering Change, int? TurnsMax = null) : RunInput;
 
+    /// <summary>The app's server has decided on the next round. It may repeat this.</summary>
+    internal sealed record Instruct(RoundInstruction Instruction) : RunInput;
+
     /// <summary>
     /// Another aggregator has taken over. Stop without notifying the clients, so that their work for the open round remains
     /// usable.

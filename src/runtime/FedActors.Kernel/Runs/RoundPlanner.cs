@@ -44,6 +44,7 @@ internal static class RoundPlanner
             Deadline = now + deadline,
             Scale = scale.WithNumbers(setting.Strategy.SharedNumbers.Count, setting.Strategy.SharedNumberMax),
             Local = options.Local,
+            HasRaisedLimit = options.UsualValueMax is not null,
 
             // An earlier leader may have unmasked this round once, so the sites might refuse a repetition.
             Guide = setting.Encoded?.Epoch == setting.Epoch ? setting.Encoded : null,

@@ -22,6 +22,7 @@ public sealed class RunMachine
     // The end that the last record asks for. It is put off while a shift is owed its turn.
     private (RunEndReason Reason, string Detail)? _dueEnd;
     private int _tracked;
+    private RoundInstruction? _instruction;
 
     /// <summary>Creates a state machine that is idle until it receives <see cref="RunInput.Start"/>.</summary>
     /// <param name="strategy">Determines the weight of each update.</param>
@@ -90,6 +91,9 @@ public sealed class RunMachine
 
     /// <summary>The number of attempts started so far for the round that follows the last committed one.</summary>
     internal int Attempt { get; private set; }
+
+    /// <summary>What the app's server has asked of the next round; null if it has not yet, or does not lead the run.</summary>
+    internal RoundInstruction? Instruction => _instruction?.Round == Committed.Next.Value ? _instruction : null;
 
     internal bool IsPaused { get; private set; }
 
@@ -171,6 +175,9 @@ public sealed class RunMachine
             case RunInput.ForRound round: StepRound(now, round.Input); break;
             case RunInput.SetWish desired: OnDesiredState(desired.Wish); break;
             case RunInput.Steer steer: OnSteer(now, steer.Change, steer.TurnsMax); break;
+            case RunInput.Instruct given when Options.IsLedByApp && given.Instruction.Round > Committed.Value:
+                _instruction = given.Instruction;
+                break;
             case RunInput.StepDown down: OnStepDown(down.Reason); break;
             case RunInput.StopRequested stop: OnStop(RunEndReason.Stopped, stop.Reason); break;
             case RunInput.WaitExpired expired: OnStop(RunEndReason.WaitExpired, expired.Detail); break;
@@ -216,7 +223,7 @@ public sealed class RunMachine
                 Assignments.Free(client, declined.Key);
                 StepRound(now, new RoundInput.Declined(declined.Key, client, incarnation, declined.Reason)
                 {
-                    LacksMemory = declined.LacksMemory,
+                    LacksMemory = declined.LacksMemory, LacksExamples = declined.LacksExamples, Excess = declined.Excess,
                 });
                 break;
             case AggregatorMessage.Secured secured:
@@ -315,6 +322,14 @@ public sealed class RunMachine
         if (_stopReason is var (reason, detail))
         {
             Stop(reason, detail);
+        }
+        else if (_instruction is { Failure: { } failure })
+        {
+            Stop(RunEndReason.Failed, failure);
+        }
+        else if (Instruction is { Ends: true })
+        {
+            Stop(RunEndReason.RoundsDone, "the app's server has ended the training");
         }
         else if (_dueEnd is { } due && !Turns.AreOwed)
         {
@@ -506,6 +521,13 @@ public sealed class RunMachine
                 if (ended.IsFailureFinal)
                 {
                     Stop(RunEndReason.Failed, ended.FailureReason!);
+                    break;
+                }
+
+                if (ended.RaisedLimit is { } limit)
+                {
+                    // No site is at fault, so the round is repeated at once.
+                    Setting = Setting with { Options = Options with { UpdateValueMax = limit.Max, UsualValueMax = limit.Usual } };
                     break;
                 }
 

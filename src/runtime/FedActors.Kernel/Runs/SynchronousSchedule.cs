@@ -15,6 +15,9 @@ internal class SynchronousSchedule(RunMachine run) : Schedule(run)
     // The last round for which a user's selection has chosen too few sites.
     private RoundNumber? _postponed;
 
+    // The last round for which the app's server has been asked.
+    private RoundNumber? _requested;
+
     public override void OnTakeOver(Instant now, RoundRecord last, IReadOnlyList<RoundRecord> recent)
     {
         if (last.Awaited is { } loading)
@@ -90,13 +93,19 @@ internal class SynchronousSchedule(RunMachine run) : Schedule(run)
             return null;
         }
 
+        if (options.IsLedByApp && Run.Instruction is null)
+        {
+            RequestInstruction(available);
+            return null;
+        }
+
         int attempt = Run.NextAttempt();
         TimeSpan deadline = options.IsAutoPaced ? options.DeadlineMax : Run.Deadlines.Next();
         PlannedSlot[] cohort = Run.Cohorts.Select(Run.Setting, available, slots, attempt, now, deadline);
         RoundPlan plan = RoundPlanner.Plan(
             Run.Setting, cohort, Run.Members.CapabilitiesOf, attempt, Run.Model, now, deadline,
             Run.Sites.Stragglers.Select(late => Run.Roster.ExamplesOf(late.Client)).Where(examples => examples > 0));
-        plan = plan with { UploadsMin = Run.ShiftQuorum.Value ?? plan.UploadsMin };
+        plan = plan with { UploadsMin = Run.ShiftQuorum.Value ?? plan.UploadsMin, Instruction = Run.Instruction };
         plan = Run.Members.Small.Narrow(plan, Run.Setting, Run.CanSum);
         return options.IsAutoPaced ? _pacer.Pace(plan) : plan;
     }
@@ -113,10 +122,25 @@ internal class SynchronousSchedule(RunMachine run) : Schedule(run)
 
     protected bool IsReconvening(Instant now) => _reconvening?.Waits(Run.Roster, now) == true;
 
-    /// <summary>Returns the available members, or those of them that a user's selection wants.</summary>
+    private void RequestInstruction(ReadOnlySpan<int> available)
+    {
+        if (_requested != Run.Committed.Next)
+        {
+            _requested = Run.Committed.Next;
+            var request = new InstructionRequest(Run.Committed.Next.Value, [.. available.ToArray().Order()]);
+            Run.Effects.Add(new RoundEffect.Report(new RunEvent.InstructionAwaited(request)));
+        }
+    }
+
+    /// <summary>Returns the available members, or those of them that a user's selection or an app's server wants.</summary>
     private ReadOnlySpan<int> ListCandidates()
     {
         ReadOnlySpan<int> available = Run.Roster.Available();
+        if (Run.Instruction is { } instruction)
+        {
+            return Array.FindAll(available.ToArray(), instruction.Chooses);
+        }
+
         if (Run.Options.Selection.Own is not { } own || SlotsFor(available.Length) == 0)
         {
             return available;

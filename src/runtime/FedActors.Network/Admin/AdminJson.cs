@@ -16,6 +16,8 @@ namespace FedActors.Network.Admin;
 [JsonSerializable(typeof(ConcurrentRunList))]
 [JsonSerializable(typeof(WishOrder))]
 [JsonSerializable(typeof(Steering))]
+[JsonSerializable(typeof(RoundInstruction))]
+[JsonSerializable(typeof(InstructionRequest))]
 [JsonSerializable(typeof(CentreReport))]
 [JsonSerializable(typeof(CentresSummary))]
 [JsonSerializable(typeof(HealthReport))]

@@ -77,6 +77,8 @@ internal static class AdminPaths
 
     public static string Restart(string run) => $"{Runs}/{Uri.EscapeDataString(run)}/restart";
 
+    public static string Instruction(string run) => $"{Runs}/{Uri.EscapeDataString(run)}/instruction";
+
     public static string Steering(string run) => $"{Runs}/{Uri.EscapeDataString(run)}/steering";
 
     public static string Scenario(string run) => $"{Runs}/{Uri.EscapeDataString(run)}/scenario";

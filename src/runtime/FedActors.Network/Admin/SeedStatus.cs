@@ -246,6 +246,10 @@ internal sealed record RunStatus(
     /// <summary>The changes that operators have made to the quorum and the pacing; null if there are none.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public Steering? Steering { get; init; }
+
+    /// <summary>Whether each round waits for a Flower app's server.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool IsLedByApp { get; init; }
 }
 
 /// <summary>A round in progress.</summary>

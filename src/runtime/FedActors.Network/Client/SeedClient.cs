@@ -124,6 +124,13 @@ internal sealed class SeedClient
         Seeds, HttpMethod.Post, AdminPaths.Steering(run), JsonSerializer.SerializeToUtf8Bytes(change, AdminJson.Default.Steering),
         AdminJson.Default.Steering, default);
 
+    /// <param name="instruction">Null only asks what the run waits for.</param>
+    public Task<InstructionRequest> InstructAsync(string run, RoundInstruction? instruction, CancellationToken cancellation) =>
+        instruction is null ? AskAsync(AdminPaths.Instruction(run), AdminJson.Default.InstructionRequest, cancellation)
+        : AskAsync(Seeds, HttpMethod.Post, AdminPaths.Instruction(run),
+            JsonSerializer.SerializeToUtf8Bytes(instruction, AdminJson.Default.RoundInstruction),
+            AdminJson.Default.InstructionRequest, cancellation);
+
     public Task<RunOrder> ScenarioAsync(string run) => AskAsync(AdminPaths.Scenario(run), AdminJson.Default.RunOrder, default);
 
     public Task<RunLine> LineAsync(string run, CancellationToken cancellation = default) =>

@@ -228,6 +228,22 @@ internal sealed class AdminEndpoint(ISeedView view)
             AdminJson.Default.Steering)
         : Malformed("The request body must be an object such as {\"uploadsMin\": 2, \"pacing\": {\"isAuto\": true}}.");
 
+    internal Task<Problem?> InstructionRequest(HttpContext context) => Instruct(context, instruction: null);
+
+    internal async Task<Problem?> Instruction(HttpContext context)
+    {
+        if (await Read(context, AdminJson.Default.RoundInstruction) is not { } instruction)
+        {
+            return Malformed("The request body must be an object such as {\"round\": 1, \"messages\": [\"{}\"]}.");
+        }
+
+        return instruction.Validate() is { } flaw ? Malformed($"The body is invalid: {flaw}.") : await Instruct(context, instruction);
+    }
+
+    private Task<Problem?> Instruct(HttpContext context, RoundInstruction? instruction) => Ask(
+        context, () => (For(context).Instruct(RunOf(context), instruction, out Problem? problem), problem),
+        AdminJson.Default.InstructionRequest);
+
     internal Task<Problem?> Scenario(HttpContext context) =>
         Ask(context, () => (view.Scenario(RunOf(context), out Problem? problem), problem), AdminJson.Default.RunOrder);
 

@@ -86,6 +86,9 @@ internal interface ISeedView
     /// <summary>Changes a run's quorum or pacing. Returns all changes in effect, or null if there is no such run.</summary>
     Steering? Steer(string run, Steering change, string by, out Problem? problem);
 
+    /// <summary>Gives a run an instruction, if any. Returns what the run asks for, or null if there is no such run.</summary>
+    InstructionRequest? Instruct(string run, RoundInstruction? instruction, out Problem? problem);
+
     /// <summary>
     /// Returns a scenario with the speeds and outages that a run has measured, or null if there is no such run.
     /// </summary>

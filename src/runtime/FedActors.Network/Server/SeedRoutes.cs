@@ -84,6 +84,8 @@ internal static class SeedRoutes
         Post<RestartOrder, RunRow>($"{Run}restart", Operation.Control, admin.Restart);
         Add("POST", $"{Run}delete", Operation.Control, admin.Delete, new(Json<RunRow>()));
         Post<Steering, Steering>($"{Run}steering", Operation.Control, admin.Steer);
+        Get<InstructionRequest>($"{Run}instruction", Operation.Control, admin.InstructionRequest);
+        Post<RoundInstruction, InstructionRequest>($"{Run}instruction", Operation.Control, admin.Instruction);
         Get<RunOrder>($"{Run}scenario", Operation.Read, admin.Scenario);
         Post<WishOrder, WishOrder>($"{Run}wish", Operation.Control, admin.Wish);
         Get<CentresSummary>($"{Run}centres", Operation.Read, admin.Centres);

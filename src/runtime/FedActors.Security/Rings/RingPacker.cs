@@ -26,12 +26,7 @@ internal static class RingPacker
         Action<int>? packed = null)
     {
         // All values are checked first, because the length of an abandoned upload would show where the large one is.
-        foreach (RingBlock block in RingBlock.Of(setting))
-        {
-            RequireRange(update.Slice(block.Offset, block.Length),
-                block.Part.Bits == RingPart.BufferBits ? RingPart.BufferMax : setting.Encoding.ValueMax);
-        }
-
+        RequireRange(setting, update);
         int longest = Math.Clamp(update.Length, RingPart.BlockMin, RingPart.BlockMax), chunk = 0;
         (var rotated, var units, var dither) = (new float[longest], new int[longest], new ushort[longest + 1]);
         using var scratch = new MaskScratch(dither.Length * sizeof(ushort));
@@ -69,12 +64,27 @@ internal static class RingPacker
         TensorPrimitives.Max(MemoryMarshal.Cast<float, int>(values)) <= BitConverter.SingleToInt32Bits(bound)
         && TensorPrimitives.Max(MemoryMarshal.Cast<float, uint>(values)) <= BitConverter.SingleToUInt32Bits(-bound);
 
-    private static void RequireRange(ReadOnlySpan<float> values, float bound)
+    private static void RequireRange(SecAggSetting setting, ReadOnlySpan<float> update)
     {
-        if (!AreWithin(values, bound))
+        float largest = 0;
+        foreach (RingBlock block in RingBlock.Of(setting))
+        {
+            ReadOnlySpan<float> values = update.Slice(block.Offset, block.Length);
+            bool isBuffer = block.Part.Bits == RingPart.BufferBits;
+            if (!AreWithin(values, isBuffer ? RingPart.BufferMax : setting.Encoding.ValueMax))
+            {
+                // No higher limit helps a buffer.
+                largest = Math.Max(largest, isBuffer ? float.NaN : ValueLimit.FindLargest(values));
+            }
+        }
+
+        if (largest != 0)
         {
             throw new ArgumentException("A value of the update is not finite, or exceeds run.update-value-max (2^34 in a "
-                + "buffer). Scale the inputs, or lower the learning rate. Nothing was sent.");
+                + "buffer). Scale the inputs, or lower the learning rate. Nothing was sent.")
+            {
+                Data = { [typeof(ValueLimit)] = ValueLimit.CountExcess(largest, setting.Encoding.ValueMax) },
+            };
         }
     }
 

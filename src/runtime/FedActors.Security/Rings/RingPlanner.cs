@@ -95,6 +95,13 @@ internal static class RingPlanner
     /// </summary>
     private static int ChooseWideBits(ModelShape shape, RoundPlan plan, double weightMax)
     {
+        bool fits = RingLayout.CountWordsMax(shape) <= plan.Masked!.Setting.DimensionMax;
+        if (plan.HasRaisedLimit && fits)
+        {
+            // The model's small values must keep their precision beside the large ones.
+            return RingPart.ValueBitsMax;
+        }
+
         if (plan.Slots.All(slot => slot.ExamplesMax != UpdateNote.ExamplesOpen))
         {
             // A small model can afford more.
@@ -105,7 +112,6 @@ internal static class RingPlanner
             plan.Guide?.Accepted.ToDictionary(update => update.Client, update => update.Weight) ?? [];
         long expected = plan.Slots.Sum(slot => last.GetValueOrDefault(slot.Client, 1));
         bool isTooCoarse = Math.ScaleB(weightMax / expected, 1 - 48) > WideStepMax;
-        bool fits = RingLayout.CountWordsMax(shape) <= plan.Masked!.Setting.DimensionMax;
         return isTooCoarse && fits ? RingPart.ValueBitsMax : 48;
     }
 

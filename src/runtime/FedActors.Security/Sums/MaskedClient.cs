@@ -111,7 +111,7 @@ internal sealed class MaskedClient(ISecretRandomness secrets, ISiteTrust trust, 
                     client.DropFinished();
                 }
 
-                client.Decline(failed.Reason);
+                client.Decline(failed.Reason, excess: failed.Excess);
                 break;
         }
     }
