@@ -186,13 +186,13 @@ class AdapterTests(InFolder):
         self.assert_mean(0.25 * 1 + 0.75 * 3)
 
     @needs("flwr")
-    def test_a_flower_app_that_stops_its_own_rounds_is_refused(self) -> None:
+    def test_a_flower_app_stops_its_own_rounds(self) -> None:
         from flwr.serverapp.strategy import Strategy
 
         if "should_stop" not in inspect.signature(Strategy.start).parameters:
             self.skipTest("This flwr has no should_stop.")
         parts = "trainer.weight-scale = 100", 'serverapp = "client:server"'
         self.write_app(MESSAGE_APP.replace("grid=grid", "grid=grid, should_stop=lambda *_: True"), *parts)
-        self.assertRegex(attempt("run", "run.conf").stderr, r"passes should_stop to .*run\.rounds")
+        self.assert_mean(0.25 * 1 + 0.75 * 3, rounds=1)
         self.write_app(MESSAGE_APP.replace("grid=grid", "grid=grid, should_stop=None, timeout=5"), *parts)
         self.assert_mean(0.25 * 1 + 0.75 * 3)

@@ -11,6 +11,8 @@ internal static class AdaptedApps
 {
     public const int Arrays = 12;
 
+    private const string Replaces = ", trainer.replace-server-logic = true";
+
     public const string Project = """
         [tool.flwr.app.components]
         serverapp = "app:server"
@@ -146,7 +148,8 @@ internal static class AdaptedApps
         File.WriteAllText(Path.Combine(directory, "app.py"), client);
         string folder = directory.Replace('\\', '/');
         return IsFlower(client)
-            ? ("model { kind = flower, settings.step.scale = 1 }", $"model.script = \"{folder}\"")
+            ? ("model { kind = flower, settings.step.scale = 1 }",
+                $"model.script = \"{folder}\"{(client.Contains("FedMedian", StringComparison.Ordinal) ? Replaces : "")}")
             : ("model { kind = nvflare, arguments = [\"--scale\", 1] }",
                 $"model {{ script = \"{folder}/app.py\", class = \"model.first(arrays=12)\" }}");
     }

@@ -46,7 +46,8 @@ internal sealed class UpServerSide(ClusterConnection connection, FederationOptio
     /// <summary>A run with an owner came from <c>start</c>, which runs its server side.</summary>
     private ServerSide? Find(RunStatus run)
     {
-        if (run is not ({ Owner: null } and ({ Committed: > 0 } or { IsLedByApp: true })) || site is null || !ServerSide.Exists(site))
+        bool isNeeded = run.Committed > 0 || run.IsLedByApp;
+        if (run.Owner is not null || !isNeeded || site is null || !ServerSide.Exists(site))
         {
             return null;
         }

@@ -104,7 +104,8 @@ internal sealed class EmptyView : ISeedView, ITableRegistry
         return Task.FromResult((run == "run-1", problem));
     }
 
-    public Core.Payloads.InstructionRequest? Instruct(string run, Core.Payloads.RoundInstruction? instruction, out Problem? problem)
+    public Core.Payloads.InstructionRequest? Instruct(
+        string run, Core.Payloads.RoundInstruction? instruction, out Problem? problem)
     {
         problem = null;
         return null;

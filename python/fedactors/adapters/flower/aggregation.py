@@ -53,7 +53,7 @@ class Aggregation:
                 return
             last = max(call.end_lineno for call in source.list_calls(self._method))
             replies = source.get_parameter(2)
-            is_plain = all(source.is_passed_on(use, (self._method,), replies) for use in source.list_uses(replies) if use.lineno <= last)
+            is_plain = all(read.lineno > last for read in source.list_reads(replies, self._method))
             if not (is_plain and source.list_uses(replies)) and not self._learn_selection():
                 self.differences.append(Difference(f"{part.name} chooses or changes the sites' replies by their values", INSTEAD))
 

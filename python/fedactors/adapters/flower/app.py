@@ -90,7 +90,8 @@ class App:
         session.needs_server = self._lead is not None and facts is not None and facts.rounds > 0
         if self._lead is None:
             logic.tell_unused_code()
-        for is_left_out, part in (self._plan.evaluates and not self._lead, "evaluate_fn"), (self._plan.continues, "code after training"):
+        has_idle_scores = self._plan.evaluates and self._lead is None
+        for is_left_out, part in (has_idle_scores, "evaluate_fn"), (self._plan.continues, "code after training"):
             if is_left_out and not session.start.get("is_alone"):
                 not_carried_over(f"the server's {part}", "It runs with fedactors up and fedactors start --wait")
 
@@ -223,8 +224,8 @@ class App:
         self._messages.instructed.clear()
         if self._needs_lead is not None and "message" in instruction:
             recorded = self._messages.until("train", self._plan.rounds or 1, self._tensors.current(copy=False))
-            first = next(filter(None, recorded), ("train", "arrays", {}))
-            self._messages.instructed[turn.round] = read_instruction(instruction, first, self._messages.trial.texts)
+            types = {parts[0] for parts in recorded if parts} or {"train"}
+            self._messages.instructed[turn.round] = read_instruction(instruction, types, self._messages.trial.texts)
 
     def _train(self, turn: Turn) -> Result:
         self._compare_rounds(turn.rounds)

@@ -31,13 +31,9 @@ class LedRun:
         self.nodes: list[int] = []
         #: Whether `arrays` are older than the run's model, which the store no longer had.
         self.is_stale = False
-        self._has_ended = False
+        self.has_ended = False
         self._scores: dict[str, float] | None = None
         self._hear()
-
-    @property
-    def has_ended(self) -> bool:
-        return self._has_ended
 
     def train(self, number: int, parts: dict[int, Parts]) -> tuple[int, dict[str, float]]:
         """Returns how many of these nodes have trained, and their metrics."""
@@ -54,7 +50,7 @@ class LedRun:
             # Sites score the model that a task brings. All are asked, because a few might not reach the quorum.
             news = self._exchange({node: {"scores_only": True} for node in self.nodes})
             self._scores = news and news["test"]
-        if self._needs_scores and nodes and not self._scores and not self._has_ended:
+        if self._needs_scores and nodes and not self._scores and not self.has_ended:
             raise AdapterError(
                 "it follows the sites' scores, but the run has none for this round. Each site's node.policy must allow them, and "
                 "a site needs at least node.policy.cell-min test rows"
@@ -65,16 +61,16 @@ class LedRun:
         given, own = list(arrays), [each for each in self.arrays.values() if each.size]
         given = [each for each in given if each.size]
         if len(given) != len(own) or not all(map(_is_close, given, own)):
-            raise AdapterError(f"{source} has changed the model, but the run can only continue from the mean of the sites' models")
+            raise AdapterError(f"{source} has changed the model, but the run continues only from the sites' mean")
 
     def finish(self) -> None:
         """Ends the run, and returns when it has its result."""
-        if not self._has_ended:
+        if not self.has_ended:
             self._answer(ends=True)
             self._hear()
 
     def _exchange(self, contents: dict[int, Any]) -> dict[str, Any] | None:
-        if self._has_ended:
+        if self.has_ended:
             return None
         first = next(iter(contents.values()))
         if contents.keys() == set(self.nodes) and all(each == first for each in contents.values()):
@@ -88,8 +84,8 @@ class LedRun:
         if not line:
             raise SystemExit("the run has no result")
         news: dict[str, Any] = json.loads(line)
-        self._has_ended = "history" in news
-        if self._has_ended:
+        self.has_ended = "history" in news
+        if self.has_ended:
             return None
         self.nodes = [site + FIRST_NODE for site in news["sites"]] or self.nodes or [FIRST_NODE, FIRST_NODE + 1]
         self.is_stale = news["model"] is None
@@ -234,6 +230,6 @@ def _store(by_round: dict[int, Any], number: int, metrics: Any) -> None:
 def _require_fresh(run: LedRun) -> None:
     if run.is_stale:
         raise AdapterError(
-            "it must score the earlier rounds' models again to continue, but the store no longer has them. Start another run with "
-            "model.from, and raise seed-node.models-kept"
+            "it must score the earlier rounds' models again to continue, but the store no longer has them. Start another run "
+            "with model.from, and raise seed-node.models-kept"
         )

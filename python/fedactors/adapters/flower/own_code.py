@@ -45,7 +45,7 @@ def list_definitions(owner: Any, *names: str) -> Iterator[Part]:
 
 
 class Source:
-    """The syntax of a function. A function without source, such as a lambda's, has no nodes."""
+    """The syntax of a function. A lambda, or a function without source, has no nodes."""
 
     def __init__(self, function: Any) -> None:
         self.nodes: list[Any] = []
@@ -134,7 +134,8 @@ class State:
             if part.is_own:
                 self._visit(part.function)
             else:
-                self.reads.update(("attribute", name) for name in getattr(getattr(part.function, "__code__", None), "co_names", ()))
+                code = getattr(part.function, "__code__", None)
+                self.reads.update(("attribute", name) for name in getattr(code, "co_names", ()))
         known = -1
         while known < len(self._seen):
             known = len(self._seen)

@@ -50,7 +50,8 @@ def calls_later(trace: TracebackType | None) -> bool:
 
 def starts_later(trace: TracebackType | None) -> bool:
     """Whether the app's interrupted functions would have repeated their call in a loop, or have started another strategy."""
-    named = [each.__code__ for each in reachable(named_later(trace)) if type(each) is FunctionType and is_own_module(each.__module__)]
+    functions = (each for each in reachable(named_later(trace)) if type(each) is FunctionType)
+    named = [each.__code__ for each in functions if is_own_module(each.__module__)]
     later = [step for code in named if code.co_name != "start" for step in dis.get_instructions(code)]
     while trace is not None:
         if is_own_module(trace.tb_frame.f_globals.get("__name__")):

@@ -64,11 +64,11 @@ def write_instruction(number: int, parts: Parts) -> dict[str, Any]:
     return {"round": number, "message": [*parts[:2], records]}
 
 
-def read_instruction(instruction: dict[str, Any], recorded: Parts, texts: Collection[str]) -> Parts:
+def read_instruction(instruction: dict[str, Any], types: Collection[str], texts: Collection[str]) -> Parts:
     """Returns a leading server's message. The site has approved only the record, so only numbers and flags may be new."""
     parts = _restore_message(instruction["message"], instruction["round"])
     has_new_text = any(text not in texts for record in parts[2].values() for text in list_texts(record))
-    if parts[0] != recorded[0] or has_new_text or any(isinstance(record, ArrayRecord) for record in parts[2].values()):
+    if parts[0] not in types or has_new_text or any(isinstance(record, ArrayRecord) for record in parts[2].values()):
         raise ShareableError(
             "the server's message has a type, a text or arrays that its record lacks. A server that follows the results may "
             "change only numbers and flags"

@@ -11,12 +11,14 @@ from .._server_logic import Difference, RunFacts
 from .job_files import JobFiles, Use
 
 # NVFlare marks the components that make the global model only by their modules and names.
-_COMPONENT = re.compile(r"\.(workflows|aggregators|shareablegenerators|ccwf)\.|(Recipe\w*|Job|Controller|Aggregator|Generator)$|FedOpt")
+_COMPONENT = re.compile(
+    r"\.(workflows|aggregators|shareablegenerators|ccwf)\.|(Recipe\w*|Job|Controller|Aggregator|ShareableGenerator)$|FedOpt"
+)
 _WORKFLOW = re.compile(r"\.(workflows|ccwf)\.|(Recipe\w*|Job|Controller)$")
 # These take the weighted mean, or train nothing. Every other component is refused.
 _MEANS = re.compile(
     r"(Numpy|PT|TF|Sklearn)?FedAvg(Recipe(WithHE)?|Job)?|(Base)?FedJob|Recipe|ScatterAndGather|InitializeGlobalWeights|\w*Eval\w*"
-    r"|(HE)?InTimeAccumulateWeightedAggregator|(Full|HE)ModelShareableGenerator|ValidationJsonGenerator"
+    r"|(HE)?InTimeAccumulateWeightedAggregator|(Full|HE)ModelShareableGenerator"
 )
 # These arguments say what to run and where, or how to keep and send it. Every other argument is refused.
 _NEUTRAL = re.compile(
@@ -57,7 +59,8 @@ def list_differences(script: str, facts: RunFacts | None) -> list[Difference]:
 
 def _is_component(name: str) -> bool:
     last = name.rpartition(".")[2]
-    return last[:1].isupper() and bool(_COMPONENT.search(name) or _MEANS.fullmatch(last)) and not last.endswith(("Config", "Type"))
+    is_class = last[:1].isupper() and not last.endswith(("Config", "Type"))
+    return is_class and bool(_COMPONENT.search(name) or _MEANS.fullmatch(last))
 
 
 def _review_class(files: JobFiles, use: Use, lineage: list[str], base: str) -> Iterator[Difference]:

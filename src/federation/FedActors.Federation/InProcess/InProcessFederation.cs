@@ -40,7 +40,8 @@ internal static class InProcessFederation
             Clients = options.Clients, CapabilitiesOf = site => described.ElementAtOrDefault(site.Value),
         };
         using InProcessLead? lead = task.Processes?.Ready.NeedsServer == true ? new(options, task, journal, models) : null;
-        using var host = new InProcessHost(options.Run.ForModel(task.Shape) with { IsLedByApp = lead is not null }, sites, journal);
+        RunOptions run = options.Run.ForModel(task.Shape) with { IsLedByApp = lead is not null };
+        using var host = new InProcessHost(run, sites, journal);
         host.RequireConfiguration(options.Configuration);
         log.SetOrigin(host.Clock.Now());
         log.SetMembers(task.Centres);

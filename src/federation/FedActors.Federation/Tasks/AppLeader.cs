@@ -13,7 +13,7 @@ internal interface ILedRun
     /// <summary>Returns null if the round is not committed.</summary>
     LedRound? FindRound(int round);
 
-    /// <summary>Returns the file of a round's model, or for round 0 of the initial one; null if the store no longer has it.</summary>
+    /// <summary>Returns the file of a round's model; null if the store no longer has it. Round 0 has the initial one.</summary>
     string? FindModel(int round);
 }
 
@@ -58,7 +58,7 @@ internal static class AppLeader
         }
     }
 
-    /// <summary>Returns the metrics of training and of evaluation under the client's own names, as far as labels show them.</summary>
+    /// <summary>Returns the metrics of training and of evaluation, with the client's own names where labels show them.</summary>
     public static JsonObject SplitMetrics(IEnumerable<KeyValuePair<string, double>> labelled)
     {
         JsonObject train = [], test = [];

@@ -88,7 +88,7 @@ internal sealed class ServerApp : IDisposable
         return metrics.ToDictionary(metric => metric.Key, metric => (double?)metric.Value ?? double.NaN);
     }
 
-    /// <summary>Tells a leading app the last round's result. Returns its instruction, or null if its training has ended.</summary>
+    /// <summary>Tells a leading app the last round's result. Returns its instruction, or null at its end.</summary>
     /// <param name="sites">The sites that it can choose.</param>
     /// <exception cref="MalformedInputException">The app fails.</exception>
     public RoundInstruction? Continue(int round, LedRound last, IReadOnlyList<int> sites)
@@ -167,6 +167,6 @@ internal sealed class ServerApp : IDisposable
 }
 
 /// <param name="Reason">A clause that names the part of the app which must run beside the rounds.</param>
-/// <param name="NeedsScores">Whether each of the app's rounds needs a second one, in which the sites only score its model.</param>
+/// <param name="NeedsScores">Whether each of the app's rounds needs a second one, in which the sites only score.</param>
 /// <param name="SitesMin">The fewest sites that the app is known to choose; null if it chooses all.</param>
 internal sealed record LeadTerms(string Reason, bool NeedsScores, int? SitesMin);

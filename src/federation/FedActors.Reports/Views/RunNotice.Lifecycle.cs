@@ -37,7 +37,7 @@ internal abstract partial record RunNotice
 
         public override string CauseForSites => Cause;
 
-        public override Advice Next => $"that server runs in the command that began the run, so repeat the command if it has ended";
+        public override Advice Next => $"that server runs in the command that began the run; repeat it if it has ended";
     }
 
     public sealed record Paused : RunNotice

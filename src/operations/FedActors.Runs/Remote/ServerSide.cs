@@ -23,7 +23,7 @@ internal sealed class ServerSide(ClusterRun run, FederationOptions options, Serv
     /// <summary>Whether a run with these settings has a server side on this machine.</summary>
     public static bool Exists(FederationOptions options) => ServerApp.IsAtHand(options.Model) && !options.Run.IsEvaluation;
 
-    /// <summary>Decides the rounds of a run that the app leads, and returns when it has ended. The app scores its models itself.</summary>
+    /// <summary>Decides the rounds of a run that the app leads, until it has ended. The app scores its models itself.</summary>
     public void Lead()
     {
         if (_hasLed)

@@ -15,7 +15,7 @@ internal sealed record ValueLimit(double Usual, double Max)
 
     public const double Ceiling = 1e12;
 
-    /// <summary>Returns how often a limit must be multiplied by <see cref="Factor"/> to hold a value; 0 if that cannot help.</summary>
+    /// <summary>Returns how often a limit must grow by <see cref="Factor"/> to hold a value; 0 if that cannot help.</summary>
     public static int CountExcess(double largest, double limit)
     {
         int excess = 0;

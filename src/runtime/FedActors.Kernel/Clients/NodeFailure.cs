@@ -28,7 +28,7 @@ internal enum NodeFailure
     [JsonStringEnumMemberName("training-memory")]
     TrainingMemory,
 
-    /// <summary>The training code has reported no examples for this task. The node stays in the run, and is asked again.</summary>
+    /// <summary>The training code has no examples for this task. The node stays in the run, and is asked again.</summary>
     [JsonStringEnumMemberName("no-examples")]
     NoExamples,
 }

@@ -214,7 +214,7 @@ public abstract record AggregatorMessage
         [System.ComponentModel.DefaultValue(false)]
         public bool LacksExamples { get; init; }
 
-        /// <summary>How often the limit on values must be multiplied by 16 for the site to mask its update; otherwise 0.</summary>
+        /// <summary>How often the limit on values must grow 16-fold for the site to mask its update; otherwise 0.</summary>
         [System.ComponentModel.DefaultValue(0), Range(0, 64)]
         public int Excess { get; init; }
     }

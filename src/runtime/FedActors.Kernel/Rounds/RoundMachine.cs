@@ -64,7 +64,7 @@ public sealed class RoundMachine
 
     private Instant Now => Slots.Now;
 
-    /// <summary>Null if the limit is fixed. Noise is calibrated for one scale, and a buffered run has no attempts to repeat.</summary>
+    /// <summary>Null if the limit is fixed. Noise is calibrated for one scale, and a buffered run repeats no attempt.</summary>
     private ValueLimit? GrowingLimit => _setting.Options is { GrowsValueLimit: true, Versions: null } run && Plan.Privacy is null
         ? new ValueLimit(run.UsualValueMax ?? run.UpdateValueMax, run.UpdateValueMax) : null;
 

@@ -237,7 +237,8 @@ internal sealed class AdminEndpoint(ISeedView view)
             return Malformed("The request body must be an object such as {\"round\": 1, \"messages\": [\"{}\"]}.");
         }
 
-        return instruction.Validate() is { } flaw ? Malformed($"The body is invalid: {flaw}.") : await Instruct(context, instruction);
+        return instruction.Validate() is { } flaw ? Malformed($"The body is invalid: {flaw}.")
+            : await Instruct(context, instruction);
     }
 
     private Task<Problem?> Instruct(HttpContext context, RoundInstruction? instruction) => Ask(
