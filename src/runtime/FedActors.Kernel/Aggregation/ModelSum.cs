@@ -44,7 +44,7 @@ internal sealed class ModelSum : IClosedSum
     /// The tensors whose values may exceed <see cref="FixedPointScale.ValueMax"/>. The excess is accumulated separately and is
     /// not part of <see cref="Ring"/>.
     /// </summary>
-    public IReadOnlyList<TensorShape> Buffers { get; init; } = [];
+    public IReadOnlyList<TensorShape> Buffers { get; set; } = [];
 
     public int Dimension => _ring.Length;
 

@@ -23,12 +23,16 @@ public abstract record RoundEffect
     {
         internal QueryTask? Query { get; private init; }
 
+        /// <summary>Whether the limit on values has grown, and no region's sum depends on the scale's unit.</summary>
+        internal bool SplitsLargeValues { get; private init; }
+
         internal static OpenSum For(RoundPlan plan) => new(
             plan.Round, plan.Attempt, plan.Scale, plan.Privacy, plan.Masked,
             plan.Masked is not null && plan.Slots.Any(slot => slot.Region is not null)
                 ? [.. plan.Slots.Select(slot => slot.Region?.Centres ?? 1)] : null)
         {
             Query = plan.Query,
+            SplitsLargeValues = plan.HasRaisedLimit && plan.Slots.All(slot => slot.Region is null),
         };
     }
 
