@@ -15,9 +15,6 @@ internal sealed class OwnIntegers(TrainerTensors tensors, TrainingTask task, Act
     private readonly float[]? _before = tensors.Integers is [] ? null : task.Memory?.Find(MemoryName, task.Round);
     private float[] _after = [];
 
-    /// <summary>The tensors whose changes stay at the site in this task.</summary>
-    public string[] Withheld => [.. tensors.Integers.Where(place => FindObstacle(place) is not null).Select(place => place.Name)];
-
     /// <summary>Returns the model that the trainer starts from.</summary>
     public ReadOnlySpan<float> Apply(ReadOnlySpan<float> model)
     {
@@ -41,8 +38,7 @@ internal sealed class OwnIntegers(TrainerTensors tensors, TrainingTask task, Act
             own.CopyTo(start.AsSpan(place.Offset));
             if (FindObstacle(place) is null)
             {
-                warn($"The sites do not agree on {place.Name}, so no model file is complete for all of them. Each site trains "
-                    + "with its own values; evaluation and model files use the rounded mean.");
+                warn($"The sites do not agree on {place.Name}. This one trains with its own values, which no model file holds.");
             }
         }
 
@@ -68,10 +64,12 @@ internal sealed class OwnIntegers(TrainerTensors tensors, TrainingTask task, Act
             }
 
             received.CopyTo(own);
-            if (isChanged && !isAveraged)
+            if (isChanged)
             {
-                warn($"{place.Name} changes in training but is not sent, because {obstacle}. Each site trains with its own "
-                    + "values, and model files are incomplete without them.");
+                // A client has a counter for each normalisation layer, and one warning serves them all.
+                string name = isAveraged ? "An integer array of the client" : place.Name;
+                warn($"{name} changes in training but is not sent, because {obstacle}. Each site trains with its own values, "
+                    + "and model files are incomplete without them.");
             }
         }
 
