@@ -39,6 +39,8 @@ internal sealed class DeepNetworksBench(BenchReport report, DeepSelection select
         new("motifs", _ => NewNetworks.CreateMotifs()),
     ];
 
+    private static readonly Entry[] WithSgd = [new("perceptron", images => NewNetworks.CreatePerceptron(images!.Draw), Fashion)];
+
     private static readonly string[] LostData = ["sites-departed", "model-predates-join"];
 
     private readonly List<(bool IsCostly, bool IsNamed)> _faultDraws = [];
@@ -48,11 +50,15 @@ internal sealed class DeepNetworksBench(BenchReport report, DeepSelection select
 
     public static void RunSetAside(BenchReport report) => Run(report, "two networks", SetAside);
 
-    public static void RunUnequal(BenchReport report)
+    public static void RunUnequal(BenchReport report) => RunUnequal(report, AtUnequalNodes);
+
+    public static void RunUnequalWithSgd(BenchReport report) => RunUnequal(report, WithSgd);
+
+    private static void RunUnequal(BenchReport report, Entry[] networks)
     {
-        DeepSelection selection = Prepare(report, AtUnequalNodes);
+        DeepSelection selection = Prepare(report, networks);
         var bench = new UnequalNodesBench(report, selection);
-        new DeepNetworksBench(report, selection).MeasureEach(AtUnequalNodes, bench.Measure);
+        new DeepNetworksBench(report, selection).MeasureEach(networks, bench.Measure);
         bench.Conclude();
     }
 

@@ -70,6 +70,8 @@ class DropsLateSites(FedAvg):
 def list_components(context: Any) -> Any:
     kind = next((each for each in (FollowsMetric, StopsSending, DropsLateSites) if each.__name__ == DRAW["server"]), FedAvg)
     strategy = kind(
+        # In place, Flower rounds each weight down to 0 for an integer array, which erases that array.
+        inplace=False,
         min_fit_clients=3,
         min_evaluate_clients=3,
         min_available_clients=3,

@@ -44,7 +44,13 @@ internal sealed class InProcessLead(FederationOptions options, FederatedTask tas
             return null;
         }
 
-        IEnumerable<KeyValuePair<string, double>> metrics = record.Metrics.Named.ByLabel()?.ToArray() ?? [];
+        // The sites have scored the round's own model. Its loss and accuracy have their own places in the record.
+        KeyValuePair<string, double>[] metrics =
+        [
+            .. record.Metrics.Named.ByLabel()?.ToArray() ?? [],
+            new(NamedMetric.LabelOf("loss"), record.Metrics.EvaluatedLoss ?? double.NaN),
+            new(NamedMetric.LabelOf("accuracy"), record.Metrics.EvaluatedAccuracy ?? double.NaN),
+        ];
         return new LedRound(FindModel(round), record.Accepted.Count, metrics, ScoresOwnModel: true);
     }
 

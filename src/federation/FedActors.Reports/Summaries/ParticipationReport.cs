@@ -206,8 +206,12 @@ internal sealed class ParticipationReport(FleetEstimate fleet, RunOptions run, F
             Cause = why.Word,
             Finding = $"{share.Name} {data}did {Figures.Percent(share.WorkShare)} of the counted work: {what}, because "
                 + why.Clause,
-            Fix = (cause, slow) is (Cause.Slowness, SlowCause.BusyMachine) ? Slowness.Advise(slow)
-                : FixFor(cause, share, isBack: site.Presence.Count % 2 == 1),
+            Fix = (cause, slow) switch
+            {
+                (Cause.Slowness, SlowCause.BusyMachine) => Slowness.Advise(slow),
+                (Cause.NoExamples, _) => "check that its code finds its data",
+                _ => FixFor(cause, share, isBack: site.Presence.Count % 2 == 1),
+            },
         };
     }
 

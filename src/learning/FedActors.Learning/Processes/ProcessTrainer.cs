@@ -151,7 +151,7 @@ internal sealed class ProcessTrainer(TrainerProcesses processes, int centre, Exa
 
         state.Save();
         integers.Save();
-        return sound with { Limit = limit };
+        return sound with { Limit = limit, IsAdaptive = trained.IsAdaptive };
     }
 
     private TrainingOutcome.Failed RefuseIgnoredLimit(string what, int stated)
