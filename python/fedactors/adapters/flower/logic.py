@@ -11,7 +11,7 @@ from .._errors import not_carried_over
 from .._server_logic import Difference, RunFacts
 from .aggregation import INSTEAD, Aggregation, is_weighted_mean, list_model_names
 from .messages import Messages
-from .own_code import Part, Source, State, delegates, is_flowers, list_definitions
+from .own_code import Part, Source, State, delegates, get_callee, is_flowers, list_definitions
 from .replay import ROUNDS_MAX
 from .server import Plan
 
@@ -82,8 +82,8 @@ class Logic:
             return Lead(reasons[0], sites_min=fewest)
         if fewest is None:
             return None
-        if own:
-            return Lead(f"{name} chooses the sites of a round", changes_messages=False, sites_min=fewest)
+        if choosers := [part for part in own if part.owner is not None and not _keeps_selection(Source(part.function))]:
+            return Lead(f"{choosers[0].name} chooses the sites of a round", changes_messages=False, sites_min=fewest)
         if facts is not None and facts.cohort != fewest and facts.can_be_led:
             fraction = "fraction_fit" if self._plan.is_legacy else "fraction_train"
             return Lead(f"{fraction} chooses {fewest} of {facts.sites} sites", changes_messages=False, sites_min=fewest)
@@ -133,7 +133,9 @@ class Logic:
         if plan.own_loop is not None and not _keeps_to_strategy(Source(plan.own_loop.function)):
             yield Difference(f"{plan.own_loop.name} reads the sites' replies or changes the model itself", INSTEAD)
         for part in _keep_own(plan.workflows):
-            yield Difference(f"the server app passes {part.name}", "FedActors would run its own rounds")
+            # A subclass of one of Flower's workflows is checked as a protection.
+            if not any(map(is_flowers, type(part.function).__mro__)):
+                yield Difference(f"the server app passes its own {part.name}", "FedActors would run its own rounds")
         overridable = [name for base in type(plan.server).__mro__ if is_flowers(base) for name in vars(base)]
         rounds = [name for name in overridable if name.endswith(("fit", "_round", "_parameters"))]
         for part in _keep_own(list_definitions(plan.server, *rounds)):
@@ -176,6 +178,13 @@ def describe_replaced(lead: Lead) -> Difference:
 
 def _keep_own(parts: Iterable[Part]) -> list[Part]:
     return [part for part in parts if part.is_own and not inspect.isbuiltin(part.function)]
+
+
+def _keeps_selection(method: Source) -> bool:
+    """Whether an override of `configure_train` leaves the choice of sites to Flower's."""
+    returns = [node.value for node in method.nodes if isinstance(node, ast.Return)]
+    reads_sites = method.list_reads(method.get_parameter(len(method.parameters) - 1), *_TRAIN_CONFIGURATION)
+    return bool(returns) and all(get_callee(value) in _TRAIN_CONFIGURATION for value in returns) and not reads_sites
 
 
 def _keeps_to_strategy(loop: Source) -> bool:

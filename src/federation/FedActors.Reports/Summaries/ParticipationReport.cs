@@ -206,12 +206,8 @@ internal sealed class ParticipationReport(FleetEstimate fleet, RunOptions run, F
             Cause = why.Word,
             Finding = $"{share.Name} {data}did {Figures.Percent(share.WorkShare)} of the counted work: {what}, because "
                 + why.Clause,
-            Fix = (cause, slow) switch
-            {
-                (Cause.Slowness, SlowCause.BusyMachine) => Slowness.Advise(slow),
-                (Cause.NoExamples, _) => "check that its code finds its data",
-                _ => FixFor(cause, share, isBack: site.Presence.Count % 2 == 1),
-            },
+            Fix = (cause, slow) is (Cause.Slowness, SlowCause.BusyMachine) ? Slowness.Advise(slow)
+                : FixFor(cause, share, isBack: site.Presence.Count % 2 == 1),
         };
     }
 
@@ -284,6 +280,7 @@ internal sealed class ParticipationReport(FleetEstimate fleet, RunOptions run, F
         Cause.Objection or Cause.Failure => "Ask the site's steward; the node's log has the details.",
         Cause.Memory => "To include it, give its trainer more memory, and restart its node.",
         Cause.Masks => "To include it, give its trainer more memory, or let the other sites permit own-sums.",
+        Cause.NoExamples => "If it should have some, check that its code finds its data.",
         Cause.Refusal => "The log has the reason for each refusal.",
         _ when run.Versions is not null => "To count it more often, use run.mode = rounds with run.deadline = auto.",
         _ when !share.IsLeftOut => $"To give it more time, raise {(run.IsAutoPaced ? "run.deadline-min" : "run.deadline")}.",
