@@ -56,7 +56,18 @@ public sealed class LedRunTests
     }
 
     [Fact]
-    public void An_instruction_needs_a_message_for_each_site() => Assert.NotNull(new RoundInstruction(1, ["a"], [1, 2]).Validate());
+    public void An_instruction_for_a_committed_round_is_ignored()
+    {
+        RunMachine machine = Start();
+
+        machine.Step(default, new RunInput.Instruct(RoundInstruction.End(0, "too late")), []);
+
+        Assert.Null(machine.End);
+    }
+
+    [Fact]
+    public void An_instruction_needs_a_message_for_each_site() =>
+        Assert.NotNull(new RoundInstruction(1, [""], [1, 2]).Validate());
 
     private static RunMachine Start() =>
         new RunDriver(Samples.Options with { CohortSize = 3, MembersMin = 3, UploadsMin = 2, IsLedByApp = true })

@@ -175,9 +175,7 @@ public sealed class RunMachine
             case RunInput.ForRound round: StepRound(now, round.Input); break;
             case RunInput.SetWish desired: OnDesiredState(desired.Wish); break;
             case RunInput.Steer steer: OnSteer(now, steer.Change, steer.TurnsMax); break;
-            case RunInput.Instruct given when Options.IsLedByApp && given.Instruction.Round > Committed.Value:
-                _instruction = given.Instruction;
-                break;
+            case RunInput.Instruct given: OnInstruct(given.Instruction); break;
             case RunInput.StepDown down: OnStepDown(down.Reason); break;
             case RunInput.StopRequested stop: OnStop(RunEndReason.Stopped, stop.Reason); break;
             case RunInput.WaitExpired expired: OnStop(RunEndReason.WaitExpired, expired.Detail); break;
@@ -775,6 +773,15 @@ public sealed class RunMachine
         {
             (IsPaused, _hasReportedWaiting) = (!IsPaused, false);
             Effects.Add(new RoundEffect.Report(IsPaused ? new RunEvent.Paused() : new RunEvent.Resumed()));
+        }
+    }
+
+    /// <summary>The server repeats an instruction until it hears of the next round, so an old one can still arrive.</summary>
+    private void OnInstruct(RoundInstruction instruction)
+    {
+        if (Options.IsLedByApp && instruction.Round > Committed.Value)
+        {
+            _instruction = instruction;
         }
     }
 
