@@ -86,8 +86,15 @@ def run_framework(folder: Path, module: str) -> None:
 
 def measure_difference(folder: Path) -> float:
     """Returns the largest difference, after loading FedActors' file strictly."""
-    network = import_network(folder).Network()
-    network.load_state_dict(load_file(folder / "out" / "model.safetensors"), strict=True)
+    own, saved = import_network(folder), load_file(folder / "out" / "model.safetensors")
+    network = own.Network()
+    names = list(network.state_dict())
+    if own.DRAW["module"] == "app_numpy":
+        # These clients only number their arrays.
+        saved = {names[int(number)]: value for number, value in saved.items()}
+    if saved.keys() != {*names}:
+        return torch.inf
+    network.load_state_dict(saved, strict=True)
     expected = load_file(folder / "framework.safetensors")
     pairs = [(value.double(), expected[name].double()) for name, value in network.state_dict().items()]
     return max(float(torch.where(own == other, 0, own - other).abs().nan_to_num(torch.inf).max()) for own, other in pairs)

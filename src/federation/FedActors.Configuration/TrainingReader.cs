@@ -147,8 +147,8 @@ internal static class TrainingReader
             Local = options.Strategy.Create(local) is { TrainsPlainly: true, HasPersonalModels: false } ? local
                 : local with { Strategy = local.Strategy ?? options.Strategy.Terms },
             Population = options.Data.Centres,
-            GrowsValueLimit = root.Bool("run.update-value-grows",
-                options is { Model.IsOfSiteCode: true, Data.Source: DataSource.None } && !root.HasValue("run.update-value-max")),
+            GrowsValueLimit = options.Model.IsOfSiteCode && root.Bool(
+                "run.update-value-grows", options.Data.Source == DataSource.None && !root.HasValue("run.update-value-max")),
             SitesKeepState = options.Model.IsOfScript,
             TrainsAssembly = options.Model.Kind == ModelKind.Module,
             ServerSchedule = options.Strategy.Schedule.Over(options.Run.RoundsMax),

@@ -268,7 +268,7 @@ internal static class RunSettings
             "Whether run.update-value-max is only the first limit. A round is then repeated with a higher one if most sites need "
             + "it, or if a site exceeds the first limit at most 16 times. The default is true for code that loads its own data, "
             + "unless run.update-value-max is set. It has no effect with client-level privacy or in an asynchronous mode.")
-            .CountsNever().OmittedIfUsual().In(TheRun)
+            .CountsNever().OmittedIfUsual().In(TheRun & When("your own code", o => o.Model.IsOfSiteCode))
         .Set("led-by-app", Flag, o => o.IsLedByApp, (o, value) => o with { IsLedByApp = value },
             "Whether each round waits for the Flower app's server, which then runs in fedactors up or fedactors start. With "
             + "--model, init and start set this if the server chooses sites, follows the results or can stop early.")
