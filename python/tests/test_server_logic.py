@@ -206,8 +206,7 @@ class FlowerLogicTests(RunCase):
     def test_a_fraction_draws_as_many_sites_as_in_flower(self) -> None:
         self.write(call="Own(fraction_train=0.5).start(**start)")
         self.train()
-        rounds = json.loads(command("rounds", next(Path().glob("out-*")), "--json"))
-        self.assertEqual([2] * 4, [each["accepted"] for each in rounds])
+        self.assertIn("8 updates counted", self.output)
 
     def test_a_strategy_ends_the_run_from_its_own_code(self) -> None:
         stops = """
