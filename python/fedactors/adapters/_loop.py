@@ -22,6 +22,8 @@ class Turn:
     round: int = 1
     rounds: int = 1
     seed: int = 0
+    #: What a Flower app's server asks of this task, as JSON; None unless it leads the run.
+    instruction: str | None = None
 
 
 def serve_client(
@@ -43,7 +45,7 @@ def serve_client(
         return {**_weighted(result), "num_examples": count}
 
     for task in tasks(model, evaluate=None if test is None else evaluate):
-        turn = Turn(task.round, task.rounds, task.seed)
+        turn = Turn(task.round, task.rounds, task.seed, getattr(task, "instruction", None))
         try:
             with watching_modules(tensors.layouts):
                 result = train(turn)
@@ -55,6 +57,9 @@ def serve_client(
             if session.is_shared:
                 # A local run does not print the reason if the other sites complete the round.
                 warn_once(f"a site declines its task: {error}.")
+            continue
+        if result.weight == 0:
+            # The metrics of no examples are often not numbers.
             continue
         task.report(result.metrics)
         if "train_loss" in result.metrics and "loss" not in result.metrics:

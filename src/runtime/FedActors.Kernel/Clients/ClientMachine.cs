@@ -41,6 +41,9 @@ public sealed class ClientMachine(ClientId client, long examples, ClientOptions 
     // declined at once, so that their rounds do not wait.
     private int? _memoryRetry;
 
+    // What a repeated refusal of the declined task says beside its reason.
+    private (bool LacksExamples, int Excess) _declinedFor;
+
     /// <summary>
     /// Whether this client represents a region. A region joins the run only after <see cref="ClientInput.Resized"/>.
     /// </summary>
@@ -261,7 +264,10 @@ public sealed class ClientMachine(ClientId client, long examples, ClientOptions 
         task.Key.Round.Value < _memoryRetry && task.Local.Trains ? NodeFailure.TrainingMemory.Describe() : null;
 
     private void SendRefusal(ClientMessage.TrainTask task, string reason) =>
-        Send(Sum.Decline(task, reason) with { LacksMemory = _memoryRetry is not null });
+        Send(Sum.Decline(task, reason) with
+        {
+            LacksMemory = _memoryRetry is not null, LacksExamples = _declinedFor.LacksExamples, Excess = _declinedFor.Excess,
+        });
 
     private void Accept(ClientMessage.TrainTask task, bool isNewAttempt)
     {
@@ -361,7 +367,7 @@ public sealed class ClientMachine(ClientId client, long examples, ClientOptions 
             _memoryRetry = MemoryRetry.FindRound(_task!.Key.Round);
         }
 
-        Decline(failed.Reason, isOfTraining: true);
+        Decline(failed.Reason, isOfTraining: true, lacksExamples: failed.Failure == NodeFailure.NoExamples);
     }
 
     private void OnTrained(LocalUpdate.Ready update)
@@ -495,9 +501,9 @@ public sealed class ClientMachine(ClientId client, long examples, ClientOptions 
 
     // 5. End the task, and handle round commits and the end of the run.
 
-    internal void Decline(string reason, bool isOfTraining = false)
+    internal void Decline(string reason, bool isOfTraining = false, bool lacksExamples = false, int excess = 0)
     {
-        _declined = (_task!, reason, isOfTraining);
+        (_declined, _declinedFor) = ((_task!, reason, isOfTraining), (lacksExamples, excess));
         SendRefusal(_task!, reason);
         EndTask(null, reason);
     }
