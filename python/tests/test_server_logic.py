@@ -165,7 +165,7 @@ class SoundClientTests(RunCase):
 
     def test_large_values_count_beside_small_ones_with_and_without_masks(self) -> None:
         self.write("2e6 * site")
-        for masks in "none", "secagg":
+        for masks in "none", "auto":
             large, small = self.train(f"aggregation.encryption={masks}", "run.attempts-max=1")
             self.assertAlmostEqual(1, large / 16e6, places=6)
             self.assertAlmostEqual(0.004, small, places=5)
