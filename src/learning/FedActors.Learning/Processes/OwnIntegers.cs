@@ -67,7 +67,7 @@ internal sealed class OwnIntegers(TrainerTensors tensors, TrainingTask task, Act
             if (isChanged)
             {
                 // A client has a counter for each normalisation layer, and one warning serves them all.
-                string name = isAveraged ? "An integer array of the client" : place.Name;
+                string name = isAveraged ? "An integer array of the model" : place.Name;
                 warn($"{name} changes in training but is not sent, because {obstacle}. Each site trains with its own values, "
                     + "and model files are incomplete without them.");
             }
