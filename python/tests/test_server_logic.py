@@ -4,12 +4,14 @@ from __future__ import annotations
 
 import json
 import os
+import signal
 import socket
+import subprocess
 import sys
 from pathlib import Path
 from typing import Any
 
-from built_program import InFolder, attempt, command, needs, needs_program
+from built_program import PROGRAM, InFolder, attempt, command, needs, needs_program
 
 from fedactors._safetensors import TensorFile
 from fedactors.adapters._server_logic import RunFacts
@@ -70,6 +72,12 @@ PLATEAU = """
         self.rate, self.best = self.rate / (1 if pooled["loss"] < self.best else 2), min(self.best, pooled["loss"])
         return pooled
 """
+# The first process of the server stops in its third round.
+HOLDS = """        import pathlib, time
+        if server_round == 3 and not (held := pathlib.Path(%r)).read_text():
+            held.write_text("yes")
+            time.sleep(600)
+        return pooled"""
 FIRST_TWO = """
     def configure_train(self, server_round, arrays, config, grid):
         chosen, messages = sorted(grid.get_node_ids())[:2], super().configure_train(server_round, arrays, config, grid)
@@ -140,11 +148,14 @@ class RunCase(InFolder):
     def write_run(self, model: str) -> None:
         Path("run.conf").write_text(f"name = test, model {{ {model} }}, {PYTHON}, data.centres = 3, run.rounds = 4")
 
-    def up(self, *options: str) -> list[float]:
+    def init(self, *options: str) -> None:
         with socket.socket() as probe:
             probe.bind(("127.0.0.1", 0))
             port = probe.getsockname()[1]
         command("init", "--to", "first", "--port", port, "--set", PYTHON, *options, "north", "south", "east")
+
+    def up(self, *options: str) -> list[float]:
+        self.init(*options)
         self.output = command("up", "first", "--exit-when-run-ends")
         return read_values("first/results/first/model.safetensors")
 
@@ -198,6 +209,29 @@ class FlowerLogicTests(RunCase):
         self.assertAlmostEqual(4 * 8, self.train("trainer.replace-server-logic=true")[0], places=4)
         self.assertAlmostEqual(8 + 8 + 4 + 2, self.up("--model", "app")[0], places=4)
         self.assertTrue(Path("app/saved.npy").exists())
+
+    def test_a_repeated_start_leads_the_run_that_a_killed_one_has_begun(self) -> None:
+        self.write(PLATEAU.replace("        return pooled", HOLDS % os.path.abspath("held")))
+        Path("held").touch()
+        self.init("--no-run", "--set", "data.source=none")
+        for site in "north", "south", "east":
+            with open(f"first/kits/{site}/node.conf", "a") as file:
+                file.write("data.centres = 3\n")
+        with open("up.log", "w") as log:
+            up = subprocess.Popen(["dotnet", str(PROGRAM), "up", "first"], stdout=log, stderr=log)
+        self.addCleanup(up.wait)
+        self.addCleanup(up.terminate)
+        self.wait_for("up.log", "fedactors start")
+        start = ["start", "--model", "app", "--set", "name=led", "--set", PYTHON, "--wait", "--to", "led"]
+        start += ["--kit", "first/kits/operator"]
+        with subprocess.Popen(["dotnet", str(PROGRAM), *start], start_new_session=True) as first:
+            try:
+                self.wait_for("held", "yes")
+            finally:
+                os.killpg(first.pid, signal.SIGKILL)
+
+        self.assertIn("has already begun", attempt(*start).stderr)
+        self.assertAlmostEqual(8 + 8 + 4 + 2, read_values("led/model.safetensors")[0], places=4)
 
     def test_a_strategy_chooses_the_sites_on_a_cluster(self) -> None:
         self.write(FIRST_TWO)

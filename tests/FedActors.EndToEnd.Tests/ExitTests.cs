@@ -30,7 +30,7 @@ public sealed partial class ExitTests
         [typeof(AggregatorMessage.Hello)] = "Capabilities Examples IsTransferring Region Working",
         [typeof(AggregatorMessage.Goodbye)] = "",
         [typeof(AggregatorMessage.TaskAccepted)] = "Key",
-        [typeof(AggregatorMessage.TaskDeclined)] = "IsSpent Key LacksMemory OpenedSums Reason",
+        [typeof(AggregatorMessage.TaskDeclined)] = "Excess IsSpent Key LacksExamples LacksMemory OpenedSums Reason",
         [typeof(AggregatorMessage.Secured)] = "Key Reply",
         [typeof(AggregatorMessage.UpdateReady)] = "Key Note",
         [typeof(Capabilities)] = "AdaptsEncoding Classes Code Cores DownloadBytesPerSecond ExamplesPerClass HasApprovedEpochs "

@@ -1,6 +1,7 @@
 using FedActors.Core.Protocol;
 using FedActors.Core.Safetensors;
 using FedActors.Core.Vectors;
+using FedActors.Learning.Models;
 
 namespace FedActors.EndToEnd.Tests;
 
@@ -28,24 +29,27 @@ public sealed class TensorRoleClusterTests
         """;
 
     [Fact]
-    public void Nodes_with_another_base_or_other_integers_say_so_and_stay_and_the_export_is_whole()
+    public void Nodes_with_another_base_or_other_constants_say_so_and_stay_and_the_export_is_whole()
     {
         const string Trained = "training.parameters = [w, mean]";
         ScriptClusterTests.RequirePython();
         using var cluster = new Cluster($"{Run}\n{Trained}");
         string directory = Path.GetDirectoryName(cluster.RunFile)!, configuration = Path.Combine(directory, "first.conf");
+        string script = Script.Replace("base=", "bounds=array.array('f', [7, float('inf')]), base=", StringComparison.Ordinal);
         File.WriteAllText(
-            configuration, $"{Trained}, model.kind = python, {string.Join(", ", Settings(directory, "same", Script))}");
+            configuration, $"{Trained}, model.kind = python, {string.Join(", ", Settings(directory, "same", script))}");
         OperatorCommand.Run("model", "first", configuration, "--to", Path.Combine(directory, "first.safetensors"));
         Site seed = cluster.Seed();
 
-        Site otherBase = cluster.Node(0, Settings(directory, "base", Script.Replace("[5]", "[6]", StringComparison.Ordinal)));
-        Site otherOrder = cluster.Node(1, Settings(directory, "order", Script.Replace("[3]", "[4]", StringComparison.Ordinal)));
+        Site otherBase = cluster.Node(0, Settings(directory, "base", script.Replace("[5]", "[6]", StringComparison.Ordinal)));
+        Site otherBounds = cluster.Node(1, Settings(directory, "bounds", script.Replace("[7", "[8", StringComparison.Ordinal)));
         otherBase.Await("not-connected", line =>
             $"{line}".Contains("the tensors of the frozen base (base) differ", StringComparison.Ordinal));
-        otherOrder.Await("not-connected", line =>
-            $"{line}".Contains("constant buffers (order) differ", StringComparison.Ordinal));
-        cluster.Node(2, Settings(directory, "same", Script));
+        otherBounds.Await("not-connected", line =>
+            $"{line}".Contains("constant buffers (bounds) differ", StringComparison.Ordinal));
+
+        // Integers are exchanged, so this node takes the run's.
+        cluster.Node(2, Settings(directory, "order", script.Replace("[3]", "[4]", StringComparison.Ordinal)));
         seed.Until("run-ended");
 
         Assert.Equal([5, 2, 3, 3 + 3 + (0.9f * 3)], Export(cluster), (a, b) => Math.Abs(a - b) < 1e-5);
@@ -81,6 +85,7 @@ public sealed class TensorRoleClusterTests
     {
         string kit = cluster.Operator(), file = Path.Combine(kit, "model.safetensors");
         OperatorCommand.Ask("model", "export", "--kit", kit, "--to", file);
-        return SafetensorsReader.ReadModel(File.ReadAllBytes(file), file).Values.ToArray();
+        var model = new WeightsFile(file);
+        return [.. ((string[])["base", "mean", "order", "w"]).SelectMany(name => IntegerTensor.Read(model.Find([name])!))];
     }
 }

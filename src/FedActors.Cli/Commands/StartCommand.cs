@@ -121,7 +121,8 @@ internal static class StartCommand
 
     private static ClusterResult Lead(StartedClusterRun run, ServerSide server)
     {
-        Console.Error.WriteLine("The app's server decides each round from this machine, so keep this command running.");
+        Console.Error.WriteLine("The app's server decides each round from this machine, so keep this command running. If it "
+            + $"ends early, repeat it with --set name={run.Name}.");
         Task<ClusterResult> waiting = Task.Run(() => run.Wait());
         server.Lead();
         return waiting.GetAwaiter().GetResult();

@@ -62,7 +62,7 @@ internal static class InitImages
         LabelledImages images = LabelledImages.Read(site.File!, OptionsOf(plan, site, schema), Environment.ProcessorCount);
         if (plan.HasRun)
         {
-            ImageSource.RequireContrast(plan.Run.Model, images, site.File!);
+            ImageSource.RequireContrast(plan.Run.Model, images.Sliver, site.File!);
         }
 
         // The first note is a summary.

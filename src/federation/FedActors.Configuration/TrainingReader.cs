@@ -147,6 +147,7 @@ internal static class TrainingReader
             Local = options.Strategy.Create(local) is { TrainsPlainly: true, HasPersonalModels: false } ? local
                 : local with { Strategy = local.Strategy ?? options.Strategy.Terms },
             Population = options.Data.Centres,
+            IsLedByApp = options.Run.IsLedByApp && options.Model.Kind == ModelKind.Flower,
             GrowsValueLimit = options.Model.IsOfSiteCode && root.Bool(
                 "run.update-value-grows", options.Data.Source == DataSource.None && !root.HasValue("run.update-value-max")),
             SitesKeepState = options.Model.IsOfScript,

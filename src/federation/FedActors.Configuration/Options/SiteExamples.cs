@@ -14,6 +14,9 @@ internal record SiteExamples(
     /// <summary>Names the files that are skipped because they are damaged.</summary>
     public IReadOnlyList<string> FileWarnings { get; init; } = [];
 
+    /// <inheritdoc cref="LabelledImages.Sliver"/>
+    public string? Sliver { get; init; }
+
     /// <summary>The findings on the classes that a source with all sites' examples has left out.</summary>
     public IReadOnlyList<Finding> ScarceClasses { get; init; } = [];
 

@@ -23,9 +23,9 @@ internal sealed class ImageSource : IExampleSource
         Divide(run, LabelledImages.Read(DirectoryOf(run.Data, dataDirectory), OptionsOf(run.Data), run.ThreadCount));
 
     /// <summary>Only the user knows which shades matter, and all sites and predictions must stretch the same ones.</summary>
-    public static void RequireContrast(ModelOptions model, LabelledImages data, string source)
+    public static void RequireContrast(ModelOptions model, string? sliver, string source = "data.pictures.directory")
     {
-        if (data.Sliver is { } shades && !model.IsKnownToSites)
+        if (sliver is { } shades && !model.IsKnownToSites)
         {
             throw new MalformedInputException(source, $"the 16-bit images have only the shades {shades}, from which a built-in "
                 + "model learns nothing. Stretch the files to the full range, in the same way at all sites, or train your own "
@@ -36,12 +36,11 @@ internal sealed class ImageSource : IExampleSource
     /// <summary>Holds out the test images, and deals the others to the sites.</summary>
     public static SiteExamples Divide(FederationOptions run, LabelledImages data)
     {
-        RequireContrast(run.Model, data, "data.pictures.directory");
         SiteExamples divided = ExampleDivision.HoldOutAndDeal(run, data.Train, data.Test is null ? run.Data.TestShare : 0);
         return divided with
         {
             Test = data.Test ?? divided.Test, ClassNames = data.Classes, Schema = data.Schema, Notes = data.Notes,
-            FileWarnings = data.Warnings,
+            FileWarnings = data.Warnings, Sliver = data.Sliver,
         };
     }
 }

@@ -5,6 +5,7 @@ internal static class DenseTask
 {
     public static FederatedTask Create(FederationOptions options, SiteExamples examples, TrainingSecrets secrets)
     {
+        ImageSource.RequireContrast(options.Model, examples.Sliver);
         ModelSpec spec = ModelSpecs.Of(options.Model, examples.Train[0]);
         ModelVector first = FirstModel.Create(options, spec, examples.Schema?.ListScarceFeatures());
         ModelPart? part = FirstModel.FindPart(options.Model, first);

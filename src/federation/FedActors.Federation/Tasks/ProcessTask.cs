@@ -30,6 +30,7 @@ internal static class ProcessTask
     /// <exception cref="MalformedInputException">The trainer process fails to start or has no trainable parameters.</exception>
     public static FederatedTask Create(FederationOptions options, SiteExamples? examples, TrainingSecrets secrets)
     {
+        ImageSource.RequireContrast(options.Model, examples?.Sliver);
         ExampleSet? like = examples?.Train[0];
         var start = new TrainerMessage.Start
         {

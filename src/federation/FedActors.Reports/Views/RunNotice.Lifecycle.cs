@@ -37,7 +37,8 @@ internal abstract partial record RunNotice
 
         public override string CauseForSites => Cause;
 
-        public override Advice Next => $"that server runs in the command that began the run; repeat it if it has ended";
+        public override Advice Next =>
+            $"that server runs in the command that began the run; if that has ended, repeat it with this run's name";
     }
 
     public sealed record Paused : RunNotice

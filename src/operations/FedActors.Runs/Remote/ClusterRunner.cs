@@ -21,7 +21,8 @@ internal sealed class ClusterRunner(ClusterConnection cluster) : Runner
                 "on a cluster, each node has its own data and threads. Remove these overrides.");
         }
 
-        return Submit(new RunComposer(cluster, Server, cancellation).Compose(job), cancellation);
+        FederationOptions run = new RunComposer(cluster, Server, cancellation).Compose(job);
+        return FindLedRun(run, cancellation) ?? Submit(run, cancellation);
     }
 
     /// <summary>Packs the code of a run whose settings are complete, signs the run, and uploads and submits it.</summary>
@@ -44,6 +45,26 @@ internal sealed class ClusterRunner(ClusterConnection cluster) : Runner
     /// <param name="name">Null for the queue's current run, or for its newest run if it has no current one.</param>
     public ClusterRun Attach(string? name, CancellationToken cancellation = default) =>
         new(cluster, name ?? FindCurrentRun(cancellation));
+
+    /// <summary>Returns the unfinished run of that name that an app's server must lead, if there is one.</summary>
+    private StartedClusterRun? FindLedRun(FederationOptions run, CancellationToken cancellation)
+    {
+        if (!run.Run.IsLedByApp)
+        {
+            return null;
+        }
+
+        var filter = new RunFilter { Prefix = run.Name, Limit = RunsSearched };
+        IReadOnlyList<RunRow> alike = cluster.Ask(client => client.RunsAsync(filter, cancellation));
+        if (alike.FirstOrDefault(each => each.RunId == run.Name) is not { } row
+            || cluster.Ask(client => client.StatusOfAsync(run.Name)) is { IsLedByApp: false } or { Phase: RunPhase.Ended })
+        {
+            return null;
+        }
+
+        cluster.Messages.Inform($"Run {run.Name} has already begun. It keeps its settings, and this command now leads it.");
+        return new StartedClusterRun(cluster, row, run);
+    }
 
     private RunRow Send(string settings) =>
         cluster.Ask(client => IsConcurrent ? client.StartNowAsync(settings) : client.StartAsync(settings));

@@ -33,6 +33,7 @@ internal static class JoinedExamples
             SeriesColumn = tables.Select(site => site.Rows.SeriesColumn).FirstOrDefault(column => column is not null),
             Warnings = RowWarnings.Join(tables.Select(site => site.Rows.Warnings)),
             FileWarnings = [.. sites.SelectMany((site, number) => site.FileWarnings.Select(text => $"{names[number]}: {text}"))],
+            Sliver = sites.Select(site => site.Sliver).FirstOrDefault(shades => shades is not null),
             TestKeys = [.. test.SelectMany((rows, site) => Enumerable.Repeat(names[site], rows.Count))],
             Groups = hasGroups ? [.. sites.Select(site => site.Groups?[0] ?? Number(site.Train[0]))] : null,
             HeldOutGroups = hasGroups ? (pooledGroups, testGroups) : null,
