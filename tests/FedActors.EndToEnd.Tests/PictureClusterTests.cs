@@ -69,13 +69,15 @@ public sealed class PictureClusterTests
         RequireTrainers();
         using var cluster = new Cluster("""
             name = animals, model.kind = cnn, training.automatic = true, data.source = declared
+            data.schema = { label = class, classes = [bird, cat, dog], picture = [3, 8, 8] }
             run { rounds = 4, cohort = all, uploads-min = 3, members-min = 3, deadline = 120 s }
             """);
         string directory = Path.GetDirectoryName(cluster.RunFile)!, kit = cluster.Operator();
         Site seed = cluster.Seed();
         foreach ((int site, string animal) in Animals.Index())
         {
-            cluster.Node(site, [.. Data(directory, site, animal), "node.policy.permissions=[own-sums]"]);
+            // With fewer training images, a site would validate nothing.
+            cluster.Node(site, [.. Data(directory, site, animal), "data.pictures.test-share=0", "node.policy.permissions=[own-sums]"]);
         }
 
         seed.Until("run-ended");

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.ComponentModel.DataAnnotations;
 
 namespace FedActors.Core.Payloads;
@@ -14,6 +15,6 @@ public sealed record ClassSumsTask(
     internal const int RowsMax = 4096;
 
     /// <summary>Whether the round only validates a fit. The site then neither trains nor sums, and sends zeros.</summary>
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    [DefaultValue(false)]
     public bool OnlyValidates { get; init; }
 }
