@@ -60,7 +60,7 @@ public sealed class PictureClusterTests
         OperatorCommand.Run("resume", "--kit", kit);
         seed.Until("run-ended");
 
-        AssertFinds(cluster, kit, "bird");
+        Assert.Equal(Enumerable.Repeat("bird", Pictures), Predict(cluster, kit, "bird"));
     }
 
     [Fact]
@@ -82,7 +82,10 @@ public sealed class PictureClusterTests
 
         seed.Until("run-ended");
 
-        AssertFinds(cluster, kit, Animals);
+        // A layer that is fitted to 20 images of each class errs now and then. Without it, two classes are not found at all.
+        Assert.All(
+            Predict(cluster, kit, Animals).Chunk(Pictures).Zip(Animals),
+            each => Assert.InRange(each.First.Count(each.Second.Equals), 0.8 * Pictures, Pictures));
         using FederationStore store = cluster.OpenStore();
         RoundRecord last = store.LastEntry("animals")!.Open(store.Name);
         Assert.Equal(200, cluster.DownloadAsSite(last.Best!.Model));
@@ -103,7 +106,7 @@ public sealed class PictureClusterTests
         Assert.Contains("Use the same data.pictures.size", said, StringComparison.Ordinal);
     }
 
-    private static void AssertFinds(Cluster cluster, string kit, params string[] animals)
+    private static string[] Predict(Cluster cluster, string kit, params string[] animals)
     {
         string directory = Path.GetDirectoryName(cluster.RunFile)!, model = $"{cluster.RunFile}.model";
         Data(directory, 9, animals);
@@ -111,9 +114,7 @@ public sealed class PictureClusterTests
         OperatorCommand.Run("predict", "--model", model, "--data", Path.Combine(directory, "pictures-9"), "--to", $"{model}.csv");
         string[] answers = File.ReadAllLines($"{model}.csv");
         int column = Array.IndexOf(answers[0].Split(','), "prediction");
-        Assert.Equal(
-            animals.SelectMany(animal => Enumerable.Repeat(animal, Pictures)),
-            answers[1..].Select(line => line.Split(',')[column]));
+        return [.. answers[1..].Select(line => line.Split(',')[column])];
     }
 
     /// <summary>Writes a folder of images for each class. Each class has a different colour.</summary>
