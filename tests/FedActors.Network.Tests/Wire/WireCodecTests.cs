@@ -100,7 +100,7 @@ public sealed class WireCodecTests
 
     [Fact]
     public void A_setting_that_the_codec_does_not_know_is_noticed() =>
-        Assert.Equal((22, 5, 6), (Settings(typeof(LocalTraining)), Settings(typeof(ExamplePrivacy)), Settings(typeof(UpdateCompression))));
+        Assert.Equal((23, 5, 6), (Settings(typeof(LocalTraining)), Settings(typeof(ExamplePrivacy)), Settings(typeof(UpdateCompression))));
 
     private static int Settings(Type type) => type.GetProperties().Count(property => property.CanWrite);
 
