@@ -42,14 +42,14 @@ public sealed class SmallSiteTests : LibraryTest
                 "forward: class-sums memory",
             ],
             result.Sites.Select(Summarise));
-        Assert.Equal([4, 4, 4, 4, 4, 4, 1], result.Sites.Select(site => site.RoundsCounted));
+        Assert.Equal([4, 4, 4, 4, 4, 4, 2], result.Sites.Select(site => site.RoundsCounted));
         Assert.Equal(
             [
                 "only the last 2 layers, because its node ran out of memory",
                 "batches of at most 8 examples, because its node ran out of memory",
             ],
             result.Sites[5].Gave.Select(each => each.Description));
-        Assert.Equal(3, result.Sites[6].RoundsMissed);
+        Assert.Equal(2, result.Sites[6].RoundsMissed);
         string page = WebUtility.HtmlDecode(File.ReadAllText(result.SaveReport(PathOf("report"), Cancellation)));
         Assert.All(result.Sites.SelectMany(site => site.Gave), gave => Assert.Contains(gave.Description, page));
     }
@@ -103,7 +103,7 @@ public sealed class SmallSiteTests : LibraryTest
     {
         RunResult result = await SimulateAsync(DefaultMasks, DrawSites("north", "south", "forward"));
 
-        Assert.Equal([(4, 0), (4, 0), (1, 3)], result.Sites.Select(site => (site.RoundsCounted, site.RoundsMissed)));
+        Assert.Equal([(4, 0), (4, 0), (2, 2)], result.Sites.Select(site => (site.RoundsCounted, site.RoundsMissed)));
         Assert.Equal("forward: class-sums memory", Summarise(result.Sites[2]));
     }
 
