@@ -100,8 +100,12 @@ internal static class StartCommand
         Console.Error.WriteLine(Screen.Printable(DescribeStart(run.Row, isPrivate: run.Options.PersonPrivacy is not null)));
         using ServerSide? server = ServerSide.Exists(run.Options)
             ? new(run, RunUpload.WithOwnPython(run.Options, run.Cluster), starter, CancellationToken.None) : null;
-        ClusterResult result = server is not null && run.Options.Run.IsLedByApp ? Lead(run, server)
-            : run.Wait(server is null ? null : round => server.ScoreUpTo(round.Round));
+        ClusterResult result = server switch
+        {
+            null => run.Wait(),
+            _ when run.Options.Run.IsLedByApp => Lead(run, server),
+            _ => run.Wait(round => server.ScoreUpTo(round.Round)),
+        };
         if (!result.HasResult && parsed.WantsJson)
         {
             JsonAnswer.Print(result.Status, AdminJson.Default.RunStatus);
