@@ -36,12 +36,12 @@ internal sealed record LayerFitting(int Due)
 /// <param name="Began">The first of those rounds.</param>
 /// <param name="Classes">The classes that the fit needs.</param>
 /// <param name="Sums">The stored sums so far; null if there are none.</param>
-internal sealed record SumSeries(int Began, IReadOnlyList<int> Classes, Sha256Digest? Sums);
+internal sealed record SumSeries(int Began, IReadOnlyList<int> Classes, Sha256Digest? Sums = null);
 
 /// <param name="Series">The rounds that have led to the fit, and its stored sums.</param>
 /// <param name="Round">The round whose next model has the fitted layer.</param>
 /// <param name="Trained">The model before the fit, if training continues from that; otherwise null.</param>
-internal sealed record LayerFit(SumSeries Series, int Round, Sha256Digest Model, Sha256Digest? Trained);
+internal sealed record LayerFit(SumSeries Series, int Round, Sha256Digest Model, Sha256Digest? Trained = null);
 
 /// <summary>What a round that has asked for sums has led to.</summary>
 internal abstract record SumsOutcome
