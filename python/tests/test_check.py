@@ -80,10 +80,15 @@ class CheckTests(InFolder):
         for step, words in (
             ("pass", "did not change any tensor"),
             ("1 / 0", "ZeroDivisionError"),
-            ("model['w'][1] = 5000", "w changed by"),
+            ("model['w'][1] = 5e12", "w changed by"),
         ):
             with self.subTest(step):
                 self.assertIn(words, " ".join(self.check_arrays(step)["problems"]))
+
+    def test_a_large_value_is_a_problem_only_under_a_stated_limit(self) -> None:
+        step = "model['w'][1] = 5000"
+        self.assertEqual([], self.check_arrays(step)["problems"])
+        self.assertIn("run.update-value-max (1000)", self.check_arrays(step, "run.update-value-max = 1000")["problems"][0])
 
     def test_a_table_is_checked_with_the_model_and_masks_of_the_run(self) -> None:
         write_table("rows.csv", 200, seed=1)

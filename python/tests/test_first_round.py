@@ -146,11 +146,13 @@ class FirstRoundTests(InFolder):
 @needs("numpy")
 class WholeTaskTests(unittest.TestCase):
     def test_a_task_is_one_step_so_that_no_later_task_seems_shortened(self) -> None:
+        import numpy
+
         from fedactors.adapters import _loop
 
-        task = mock.Mock()
+        task, tensors = mock.Mock(), _loop.Tensors({"w": numpy.zeros(2)})
         with mock.patch.multiple(_loop, tasks=lambda *_, **__: [task], session=mock.MagicMock()):
-            _loop.serve_client(mock.Mock(shared={}), "a client", lambda turn: _loop.Result(9, {}), None, 1)
+            _loop.serve_client(tensors, "a client", lambda turn: _loop.Result(9, {}), None, 1)
         task.count.assert_called_once_with(9, steps=1)
 
 

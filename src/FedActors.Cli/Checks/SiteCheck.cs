@@ -193,13 +193,16 @@ internal sealed class SiteCheck(CheckedSite site, FederatedTask task, ClientId c
             float largest = Math.Abs(System.Numerics.Tensors.TensorPrimitives.MaxMagnitude(update.Values.AsSpan(tensor.Offset, tensor.Length)));
             if (largest > (_run.GrowsValueLimit ? ValueLimit.Ceiling : _run.UpdateValueMax))
             {
-                _problems.Add($"a value in {tensor.Name} changed by {largest:G3}, but updates with a change larger than "
-                    + $"run.update-value-max ({_run.UpdateValueMax}) are refused. Scale the inputs, lower the learning rate, or "
-                    + "raise that setting.");
+                _problems.Add($"a value in {tensor.Name} changed by {largest:G3}, but {DescribeValueLimit()}");
                 break;
             }
         }
     }
+
+    private string DescribeValueLimit() => _run.GrowsValueLimit
+        ? $"no run accepts a change larger than {ValueLimit.Ceiling:G3}. Scale the inputs, or lower the learning rate."
+        : $"updates with a change larger than run.update-value-max ({_run.UpdateValueMax}) are refused. Scale the inputs, lower "
+            + "the learning rate, or raise that setting.";
 
     private void CheckMetrics(UpdateNote note, Evaluation? tested)
     {
