@@ -1,6 +1,8 @@
 using System.Text.RegularExpressions;
 using FedActors.Core;
+using FedActors.Data.Examples;
 using FedActors.Data.Images;
+using FedActors.Learning.Predictions;
 using FedActors.Learning.Tests.Datasets;
 using Sdcb.SimdCodecs.Jpeg;
 using Shared;
@@ -85,6 +87,26 @@ public sealed class MaskSearchTests : IDisposable
         }
 
         Assert.Equal(120, Read(new ImageOptions()).Train.Count);
+    }
+
+    [Theory]
+    [InlineData("@/#.png", "@/#_mask.png", Content.Mask, Count)]
+    [InlineData("test/@/images/#.png", "test/@/masks/#.png", Content.Mask, Count)]
+    [InlineData("@/#.png", "@/#_flipped.png", Content.Photograph, 2 * Count)]
+    public void Masks_get_predictions_but_count_in_no_score(string images, string others, Content content, int scoredPerClass)
+    {
+        Write(images, Content.Photograph);
+        Write(others, content);
+        var predictor = new ImagePredictor(new(1, Side, Side), Classes, _directory.Path, (_, scores) => Array.Fill(scores, 0.5))
+        {
+            Depth = ImageDepth.Full,
+        };
+
+        Prediction[] predictions = [.. predictor.Run()];
+
+        Assert.Equal(2 * Count * Classes.Length, predictions.Count(each => each.Problem is null));
+        Assert.Equal(scoredPerClass * Classes.Length, predictions.Count(each => each.Truth >= 0));
+        Assert.Equal(content == Content.Mask, predictor.Notes is [_]);
     }
 
     private LabelledImages Read(ImageOptions options) => LabelledImages.Read(_directory.Path, options, threadsMax: 1);

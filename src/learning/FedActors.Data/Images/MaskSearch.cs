@@ -87,7 +87,7 @@ internal sealed partial class MaskSearch
         }
 
         (string mask, string image) = (Shorten(confirmed[0].Mask), Shorten(confirmed[0].Image));
-        return new FoundMasks(pairs.Length, mask, image, ChoosePattern(marker, mask, pairs));
+        return new FoundMasks(pairs.Select(pair => pair.Mask).ToHashSet(), mask, image, ChoosePattern(marker, mask, pairs));
     }
 
     /// <summary>Pairs the files that have the same name, apart from what is usual among the marked or the other ones.</summary>
@@ -149,13 +149,14 @@ internal sealed partial class MaskSearch
     private readonly record struct ImagePair(string Mask, string Image);
 }
 
+/// <param name="Files">The paths of all masks.</param>
 /// <param name="Mask">An example, relative to the site's folder.</param>
 /// <param name="Image">The example's image.</param>
 /// <param name="Pattern">A value for <see cref="ImageOptions.Ignored"/>; null if none was found.</param>
-internal sealed record FoundMasks(int Count, string Mask, string Image, string? Pattern)
+internal sealed record FoundMasks(IReadOnlySet<string> Files, string Mask, string Image, string? Pattern)
 {
     public string Question =>
-        $"{Count} images look like segmentation masks of others: {Mask} is named like {Image}, but has only a few shades. "
+        $"{Files.Count} images look like segmentation masks of others: {Mask} is named like {Image}, but has only a few shades. "
         + "As examples, masks can give away the class, and make the scores too good. If they are masks, "
         + (Pattern is null ? "move them out of the folder. " : $"set data.pictures.ignored = [\"{Pattern}\"]. ")
         + "If they are examples, set data.pictures.confirmed-examples = true.";

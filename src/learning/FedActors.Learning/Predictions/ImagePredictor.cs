@@ -14,6 +14,7 @@ internal sealed class ImagePredictor : IPredictor
     private readonly string[] _files, _classes;
     private readonly Action<float[], double[]> _score;
     private readonly ScoreCounts? _counts;
+    private readonly FoundMasks? _masks;
 
     /// <param name="classes">The name of each of the model's classes.</param>
     /// <param name="path">A folder, or one image.</param>
@@ -30,6 +31,8 @@ internal sealed class ImagePredictor : IPredictor
             throw new MalformedInputException(path,
                 "the folder contains no images; expected PNG or JPEG files in the folder or its subfolders.");
         }
+
+        _masks = FindMasks();
     }
 
     /// <summary>Whether all examples are scored together, because each prediction depends on the others.</summary>
@@ -41,7 +44,11 @@ internal sealed class ImagePredictor : IPredictor
 
     public long Unscored { get; private set; }
 
-    public IReadOnlyList<string> Notes => [];
+    public IReadOnlyList<string> Notes => _masks is null ? [] :
+    [
+        $"{_masks.Files.Count} images look like segmentation masks, such as {_masks.Mask}. They have predictions, but do not "
+            + "count in the scores.",
+    ];
 
     public ModelMetrics? Metrics => _counts is { Examples: > 0 } ? ModelMetrics.Of(_counts, _names) : null;
 
@@ -73,14 +80,35 @@ internal sealed class ImagePredictor : IPredictor
             return answer with { Problem = flaw ?? "the model's output is not finite: training has diverged" };
         }
 
-        // Use the innermost folder that is named after a class.
-        int truth = name.Split(Path.DirectorySeparatorChar)[..^1].Reverse()
-            .Select(folder => Array.IndexOf(_classes, CategoryKey.Of(folder))).FirstOrDefault(found => found >= 0, -1);
+        int truth = _masks?.Files.Contains(file) == true ? -1 : FindClassFolder(file)?.Class ?? -1;
         if (truth >= 0)
         {
             _counts?.Add(truth, scores);
         }
 
         return answer with { Scores = scores, Class = Array.IndexOf(scores, scores.Max()), Truth = truth };
+    }
+
+    /// <summary>Returns the class of the innermost folder that is named after one, and the folder that holds it.</summary>
+    private (int Class, string Parent)? FindClassFolder(string file)
+    {
+        string[] folders = Path.GetRelativePath(_root, file).Split(Path.DirectorySeparatorChar)[..^1];
+        for (int depth = folders.Length - 1; depth >= 0; depth--)
+        {
+            if (Array.IndexOf(_classes, CategoryKey.Of(folders[depth])) is >= 0 and var found)
+            {
+                return (found, Path.Combine([_root, .. folders[..depth]]));
+            }
+        }
+
+        return null;
+    }
+
+    /// <summary>Only images with a true class can distort the scores.</summary>
+    private FoundMasks? FindMasks()
+    {
+        IEnumerable<(string, IEnumerable<string>)> parts = _files.GroupBy(file => FindClassFolder(file)?.Parent)
+            .Where(part => part.Key is not null).Select(part => (part.Key!, part.AsEnumerable()));
+        return new MaskSearch(_root, parts).Find();
     }
 }
