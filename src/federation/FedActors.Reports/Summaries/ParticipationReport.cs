@@ -67,7 +67,7 @@ internal sealed class ParticipationReport(FleetEstimate fleet, RunOptions run, F
         {
             var neverJoined = new SiteEstimate { Absent = fleet.Opportunities, InFailedAttempts = fleet.FailedOpportunities };
             sites.TryAdd(site, hasJoins ? neverJoined : new());
-            sites[site].Examples = sites[site].Examples > 0 ? sites[site].Examples : examples;
+            sites[site].Examples = sites[site] is { Examples: 0, LacksExamples: false } ? examples : sites[site].Examples;
         }
 
         if (fleet.Opportunities == 0 || sites.Count is 0 or > SiteTracker.SitesMax)
