@@ -157,6 +157,18 @@ public sealed class InitCommandTests : IDisposable
     }
 
     [Theory]
+    [InlineData("", 1)]
+    [InlineData(" --set data.centres=2", 2)]
+    public void Sites_that_await_code_divide_its_data_only_on_request(string option, int parts)
+    {
+        CliOutcome init = Run($"init --to study a b --no-run --set data.source=none{option}".Split(' '));
+
+        Assert.True(init.Code == ExitCode.Done, init.Errors);
+        Assert.All(
+            new LocalFederation(_directory["study"]).Validate().Nodes, node => Assert.Equal(parts, node.Federation.Data.Centres));
+    }
+
+    [Theory]
     [InlineData("logistic")]
     [InlineData("mlp")]
     public void Init_start_and_a_minimal_run_file_give_the_same_training(string kind)

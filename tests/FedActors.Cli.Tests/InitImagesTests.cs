@@ -122,6 +122,30 @@ public sealed class InitImagesTests : IDisposable
     }
 
     [Fact]
+    public void Own_network_gets_the_one_channel_of_grey_images_for_which_init_has_made_it()
+    {
+        File.Copy(OwnAssembly.Path, _directory["My.Networks.dll"]);
+        var random = new Random(1);
+        foreach (string folder in (string[])["north/dark", "north/light", "south/dark", "south/light"])
+        {
+            Directory.CreateDirectory(_directory[folder]);
+            int least = folder.EndsWith("dark", StringComparison.Ordinal) ? 0 : 150;
+            for (int i = 0; i < 10; i++)
+            {
+                byte[] pixels = [.. Enumerable.Range(0, 64).Select(_ => (byte)(least + random.Next(99)))];
+                File.WriteAllBytes(_directory[$"{folder}/{i}.png"], PngWriter.EncodeGray8(pixels, 8, 8, new PngWriteOptions()));
+            }
+        }
+
+        CliOutcome init = Run("init --to study north=north south=south --model My.Networks.dll --class My.Networks.Small "
+            + $"--set run.rounds=2 --port {FreePorts.Take()}");
+        Run("up study --exit-when-run-ends");
+
+        Assert.Contains("1 x 8 x 8", init.Output);
+        Assert.Contains("1 x 8 x 8", Run("model show study/results/study/model.safetensors").Output);
+    }
+
+    [Fact]
     public void A_simulation_of_the_folder_reads_each_sites_images()
     {
         // A masked score needs test images at both sites.

@@ -12,6 +12,7 @@ internal sealed class InitPlan
     private static readonly string[] NodePrefixes = ["node.", "data.csv.", "trainer."];
 
 
+    private readonly bool _statesParts;
     private readonly string? _runFile;
     private readonly string[] _defaults;
     private string[] _runSettings;
@@ -28,6 +29,7 @@ internal sealed class InitPlan
         string[] model = ChooseModelOfFile();
         ConfigSection stated = Parse(model);
         UsesSiteData = NeedsSiteData(stated);
+        _statesParts = stated.HasValue("data.centres");
         _defaults = [.. model, .. RunDefaults.KeepUnstated(stated, Defaults(stated, name))];
         _defaults = [.. _defaults, .. RunDefaults.KeepUnstated(stated, Training(stated))];
         _defaults = [.. _defaults, .. OfApp(stated)];
@@ -108,6 +110,9 @@ internal sealed class InitPlan
 
     /// <summary>Whether the sites have only files that the code of later runs loads.</summary>
     public bool AwaitsCode => Run is { Data.Source: DataSource.None, Model: { Kind: ModelKind.Module, CodeFile: null } };
+
+    /// <summary>Whether each site trains on its part of one data set. Sites that await code do so only on request.</summary>
+    public bool DividesData => !UsesSiteData && (!AwaitsCode || _statesParts);
 
     /// <summary>Whether a value of <c>--set</c> belongs in the sites' node.conf.</summary>
     public static bool IsOfNode(string setting, bool hasImages) => NodePrefixes.Concat(hasImages ? ["data.pictures."] : [])

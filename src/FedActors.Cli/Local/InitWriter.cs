@@ -73,7 +73,7 @@ internal sealed class InitWriter(LocalFederation federation, InitPlan plan, int 
             {
                 Seeds = [address],
                 RunFile = plan.NodesIncludeRun ? federation.RunFile : null,
-                Partition = plan.UsesSiteData || plan.AwaitsCode ? null : (number + 1, plan.Sites.Count),
+                Partition = plan.DividesData ? (number + 1, plan.Sites.Count) : null,
             });
             ResultFiles.Append(federation.NodeFileOf(site.Name),
                 plan.NodeText(site, federation.KitOf(site.Name)) + InitSandbox.WriteSettings(plan, site));
@@ -115,6 +115,7 @@ internal sealed class InitWriter(LocalFederation federation, InitPlan plan, int 
 
         InputShape? shape = schema is null ? null : InputShape.Of(schema);
         CodeArchive code = _code.Pack(plan.Run with { Trainer = FirstSite().Trainer }, shape);
+        KeepChannels(federation.SeedFile, schema);
         foreach (SiteRecords site in plan.Sites.Select(each => SiteRecords.Read(federation.NodeFileOf(each.Name), [])))
         {
             site.Approve(code, plan.Run.Name, LocalFederation.OperatorName, "fedactors init was given this code");
@@ -146,6 +147,16 @@ internal sealed class InitWriter(LocalFederation federation, InitPlan plan, int 
 
         ResultFiles.Append(settings, "\n# A seed node does not run your code, so it loads the initial model from a file.\n"
             + $"model.from = {HoconText.PathFrom(Path.GetDirectoryName(settings)!, file)}\n");
+        KeepChannels(settings, schema);
+    }
+
+    /// <summary>A run that starts from a file reads three channels, unless it knows that the file was made for one.</summary>
+    private static void KeepChannels(string settings, Schema? schema)
+    {
+        if (schema is { Picture.Channels: 1 })
+        {
+            ResultFiles.Append(settings, $"model.made-for = {HoconText.Quoted($"{InputShape.Of(schema)}")}\n");
+        }
     }
 
     /// <summary>Adds to a site's options what its node will receive from the seed node.</summary>

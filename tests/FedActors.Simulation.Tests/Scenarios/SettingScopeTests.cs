@@ -37,6 +37,9 @@ public sealed class SettingScopeTests : IDisposable
         // This one needs rows that are a series. InitColumnsTests and JobTests show it.
         "data.asks-about-series",
 
+        // This one needs grey images. InitImagesTests shows it.
+        "model.made-for",
+
         // A node keeps these for the code that a run brings.
         "trainer.",
 

@@ -135,8 +135,8 @@ internal static class ModelSettings
             "Written by \"fedactors init\": the packed code that the seed node's own run sends to the sites.")
             .CountsNever().OmittedIfUsual().In(SettingScope.Of(SettingPlace.Seed) & NamesCode)
         .Set("made-for", TextOrNull, o => o.MadeFor,
-            "Written by \"fedactors start\": the inputs and outputs for which it has made the initial model.")
-            .CountsNever().OmittedIfUsual().In(Stored)
+            "Written by \"fedactors init\" and \"fedactors start\": the inputs and outputs of the initial model.")
+            .CountsNever().OmittedIfUsual().In(Stored | TheRun)
         .Set("from-split", TextOrNull, o => o.FromSplit,
             "Written to the store: the settings that chose the test rows of the model in model.from.")
             .CountsNever().OmittedIfUsual().In(Stored)
