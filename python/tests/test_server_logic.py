@@ -19,6 +19,15 @@ from fedactors.adapters.nvflare.job_logic import list_differences
 
 PYTHON = f"trainer.python={json.dumps(sys.executable)}"
 RECIPE = "from nvflare.app_opt.pt.recipes import FedAvgRecipe, FedOptRecipe\n"
+CHOICE = RECIPE + """
+parser.add_argument("--kind", %s)
+args = parser.parse_args()
+kind = args.kind
+if %s:
+    FedAvgRecipe(min_clients=3)
+else:
+    FedOptRecipe()
+"""
 CONTROLLER = "from nvflare.app_common.workflows.fedavg import FedAvg\n"
 CONFIG = 'workflows = [{ id = "a", path = "nvflare.app_common.workflows.%s", args { num_rounds = 3, %s } }]'
 # Site s sends STEP(s, round), or nothing if that is None.
@@ -78,6 +87,19 @@ HOLDS = """        import pathlib, time
             held.write_text("yes")
             time.sleep(600)
         return pooled"""
+STOPS_BOTH = """
+    def configure_train(self, server_round, arrays, config, grid):
+        return [] if self.best < 5 else super().configure_train(server_round, arrays, config, grid)
+    def configure_evaluate(self, server_round, arrays, config, grid):
+        if self.best < 5:
+            return []
+        %s
+        return super().configure_evaluate(server_round, arrays, config, grid)
+    def aggregate_evaluate(self, server_round, replies):
+        pooled = super().aggregate_evaluate(server_round, replies)
+        self.best = pooled["loss"]
+        return pooled
+"""
 FIRST_TWO = """
     def configure_train(self, server_round, arrays, config, grid):
         chosen, messages = sorted(grid.get_node_ids())[:2], super().configure_train(server_round, arrays, config, grid)
@@ -115,7 +137,9 @@ class JobLogicTests(InFolder):
     def test_a_job_that_only_averages_has_no_difference(self) -> None:
         for job in (
             RECIPE + "FedAvgRecipe(name='a', min_clients=n, num_rounds=2, model=Net(), train_script='client.py', stop_cond=None)",
-            RECIPE + "if plain:\n    FedAvgRecipe(min_clients=3)\nelse:\n    FedOptRecipe()",
+            CHOICE % ("default='avg'", "args.kind == 'avg'"),
+            CHOICE % ("action='store_true'", "not args.kind"),
+            CHOICE % ("default='avg'", "kind in ('avg', 'mean')"),
             CONTROLLER + "class Saves(FedAvg):\n    def save_model(self, model): pass\nSaves(num_clients=3, start_round=0)",
         ):
             self.assertEqual("", self.review("job.py", job), job)
@@ -123,6 +147,9 @@ class JobLogicTests(InFolder):
     def test_each_workflow_override_or_argument_that_steers_is_named(self) -> None:
         for job, named in {
             RECIPE + "FedOptRecipe()": "FedOptRecipe in job.py",
+            CHOICE % ("default='opt'", "args.kind == 'avg'"): "FedOptRecipe in job.py",
+            CHOICE % ("required=True", "args.kind == 'avg'"): "FedOptRecipe in job.py",
+            CHOICE % ("default='avg'", "ask(args.kind)"): "FedOptRecipe in job.py",
             RECIPE + "FedAvgRecipe(stop_cond='accuracy >= 80')": "passes stop_cond",
             RECIPE + "FedAvgRecipe(not_invented_yet=3)": "passes not_invented_yet",
             RECIPE + "sites = 2\nFedAvgRecipe(min_clients=sites)": "min_clients = 2",
@@ -203,6 +230,27 @@ class FlowerLogicTests(RunCase):
         Path("app/pyproject.toml").write_text(PROJECT)
         self.write_run("kind = flower, script = app/pyproject.toml")
 
+    def serve(self, *options: str) -> None:
+        self.init("--no-run", "--set", "data.source=none", *options)
+        with open("up.log", "w") as log:
+            up = subprocess.Popen(["dotnet", str(PROGRAM), "up", "first"], stdout=log, stderr=log)
+        self.addCleanup(up.wait)
+        self.addCleanup(up.terminate)
+        self.wait_for("up.log", "fedactors start")
+
+    def test_sites_that_state_no_partition_are_asked_for_it(self) -> None:
+        self.write()
+        self.serve()
+        done = attempt("start", "--model", "app", "--set", PYTHON, "--wait", "--kit", "first/kits/operator")
+        self.assertNotEqual(0, done.returncode)
+        self.assertIn("reads partition-id, which this site has not stated", " ".join((done.stdout + done.stderr).split()))
+
+    def test_an_early_stop_may_also_end_the_evaluation(self) -> None:
+        self.write(STOPS_BOTH % "")
+        self.assertAlmostEqual(3 * 2, self.train()[0], places=4)
+        self.write(STOPS_BOTH % 'config["best"] = self.best')
+        self.assertIn("Own.configure_evaluate follows the results", self.train())
+
     def test_a_rate_follows_the_scores_in_one_process_and_on_a_cluster(self) -> None:
         self.write(PLATEAU, 'numpy.save("saved", Own().start(**start).arrays.to_numpy_ndarrays()[0])')
         self.assertAlmostEqual(8 + 8 + 4 + 2, self.train()[0], places=4)
@@ -213,15 +261,7 @@ class FlowerLogicTests(RunCase):
     def test_a_repeated_start_leads_the_run_that_a_killed_one_has_begun(self) -> None:
         self.write(PLATEAU.replace("        return pooled", HOLDS % os.path.abspath("held")))
         Path("held").touch()
-        self.init("--no-run", "--set", "data.source=none")
-        for site in "north", "south", "east":
-            with open(f"first/kits/{site}/node.conf", "a") as file:
-                file.write("data.centres = 3\n")
-        with open("up.log", "w") as log:
-            up = subprocess.Popen(["dotnet", str(PROGRAM), "up", "first"], stdout=log, stderr=log)
-        self.addCleanup(up.wait)
-        self.addCleanup(up.terminate)
-        self.wait_for("up.log", "fedactors start")
+        self.serve("--set", "data.centres=3")
         start = ["start", "--model", "app", "--set", "name=led", "--set", PYTHON, "--wait", "--to", "led"]
         start += ["--kit", "first/kits/operator"]
         with subprocess.Popen(["dotnet", str(PROGRAM), *start], start_new_session=True) as first:

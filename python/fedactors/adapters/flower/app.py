@@ -31,6 +31,19 @@ from .replay import ROUNDS_MAX, Replay, describe, read_instruction
 from .server import FIRST_NODE, RUN_ID, Plan, adopt_identity, context_of, plan_of
 
 
+class _UndividedConfig(dict[str, Any]):
+    """The configuration of a node that has no part of a divided data set. Only its site knows whether its data are its own."""
+
+    def __missing__(self, key: str) -> Any:
+        if key not in ("partition-id", "num-partitions"):
+            raise KeyError(key)
+        raise ShareableError(
+            f"the Flower client reads {key}, which this site has not stated. If the client divides one data set, set "
+            "data.centres to the number of sites at each node. If each site has its own data, set trainer.settings "
+            "{ partition-id = 0, num-partitions = 1 }"
+        )
+
+
 class App:
     def __init__(self, path: str, options: dict[str, Any]) -> None:
         project = Project(path)
@@ -153,18 +166,22 @@ class App:
                                "the project")
         return Plan(flwr.server.strategy.FedAvg(), is_legacy=True)
 
-    def _context(self, state: Any) -> Any:
+    def _context(self, state: Any, is_trial: bool = False) -> Any:
         run, node = (
             {key: for_site(value) if isinstance(value, str) else value for key, value in config.items()}
             for config in (self._run_config, self._node_config)
         )
-        node = {"partition-id": session.centre, "num-partitions": session.centres, **node}
+        is_undivided_site = self._options["run"] is None and session.centres == 1
+        if is_undivided_site and not is_trial:
+            node = _UndividedConfig(node)
+        else:
+            node = {"partition-id": session.centre, "num-partitions": session.centres, **node}
         return Context(run_id=RUN_ID, node_id=FIRST_NODE + session.centre, node_config=node, state=state, run_config=run)
 
     def _parameters_of_client(self) -> dict[str, Any]:
         content = RecordDict({"getparametersins.config": ConfigRecord()})
         message = Message(content, dst_node_id=FIRST_NODE + session.centre, message_type="get_parameters")
-        reply = content_of(self._client(message, self._context(RecordDict())))
+        reply = content_of(self._client(message, self._context(RecordDict(), is_trial=True)))
         if not (arrays := arrays_of(reply["getparametersres.parameters"])):
             raise AdapterError("there are no initial arrays. Give the strategy initial_parameters, or the client get_parameters")
         return arrays

@@ -156,6 +156,7 @@ class Logic:
             if not is_weighted_mean(part, self._plan):
                 yield Difference(f"{part.name} needs each site's metrics, and {self._steering[0]}", pooled)
         testers = _keep_own([*self._list_methods(*_TEST_CONFIGURATION), *self._list_functions("on_evaluate_config_fn")])
+        testers = [part for part in testers if part.owner is None or not _only_skips_tests(Source(part.function))]
         if self.reads_test_scores and any(self._steers(part, testers) for part in self._observers if testers):
             yield Difference(f"{testers[0].name} follows the results", "The sites would evaluate with its first configuration")
 
@@ -185,6 +186,23 @@ def _keeps_selection(method: Source) -> bool:
     returns = [node.value for node in method.nodes if isinstance(node, ast.Return)]
     reads_sites = method.list_reads(method.get_parameter(len(method.parameters) - 1), *_TRAIN_CONFIGURATION)
     return bool(returns) and all(get_callee(value) in _TRAIN_CONFIGURATION for value in returns) and not reads_sites
+
+
+def _only_skips_tests(method: Source) -> bool:
+    """Whether an override of `configure_evaluate` returns nothing, or else Flower's messages for unchanged arguments."""
+    returned = [node.value for node in method.nodes if isinstance(node, ast.Return)]
+    choices = [each for value in returned for each in ([value.body, value.orelse] if isinstance(value, ast.IfExp) else [value])]
+
+    def is_plain(value: Any) -> bool:
+        if get_callee(value) not in _TEST_CONFIGURATION:
+            return isinstance(value, ast.List) and not value.elts
+        given = [*value.args, *(each.value for each in value.keywords)]
+        return all(getattr(each, "id", None) in method.parameters for each in given)
+
+    uses = (
+        [*method.list_reads(name, *_TEST_CONFIGURATION), *method.list_uses(name, ast.Store)] for name in method.parameters[2:]
+    )
+    return bool(choices) and all(map(is_plain, choices)) and not any(uses)
 
 
 def _keeps_to_strategy(loop: Source) -> bool:

@@ -9,6 +9,7 @@ from pathlib import Path
 from types import MappingProxyType
 from typing import Any, Iterator, Mapping, NamedTuple
 
+from .branches import find_skipped
 from .classes import Classes, Module
 
 _CONFIG_FOLDERS = ("", "config/", "local/", "*/config/", "jobs/*/*/config/")
@@ -27,8 +28,8 @@ class Use(NamedTuple):
     is_filter: bool
     #: Its named arguments. A value that the file does not spell out is its syntax.
     arguments: Mapping[str, Any] = MappingProxyType({})
-    #: Whether it is created only under a condition.
-    is_optional: bool = False
+    #: Whether the job creates it only if it is given other options than its defaults.
+    is_skipped: bool = False
 
 
 class JobFiles:
@@ -73,12 +74,11 @@ class JobFiles:
         texts = [node.value for node in module.nodes if isinstance(node, ast.Constant) and isinstance(node.value, str)]
         if not is_run and self._is_for_another_script(" ".join(texts)):
             return
-        choices = (node for node in module.nodes if isinstance(node, ast.If) and node.orelse)
-        optional = {part for choice in choices for part in ast.walk(choice)}
+        skipped = find_skipped(module)
         for call in (node for node in module.nodes if isinstance(node, ast.Call)):
             if not is_run:
                 arguments = {each.arg: _read_literal(module.values_of(each.value)) for each in call.keywords if each.arg}
-                yield Use(path.name, module.name_of(call.func), False, arguments, call in optional)
+                yield Use(path.name, module.name_of(call.func), False, arguments, call in skipped)
             for value in (each for argument in _attached(call) for each in module.values_of(argument)):
                 yield Use(path.name, module.name_of(value.func) if isinstance(value, ast.Call) else None, True)
 

@@ -14,7 +14,6 @@ from .job_files import JobFiles, Use
 _COMPONENT = re.compile(
     r"\.(workflows|aggregators|shareablegenerators|ccwf)\.|(Recipe\w*|Job|Controller|Aggregator|ShareableGenerator)$|FedOpt"
 )
-_WORKFLOW = re.compile(r"\.(workflows|ccwf)\.|(Recipe\w*|Job|Controller)$")
 # These take the weighted mean, or train nothing. Every other component is refused.
 _MEANS = re.compile(
     r"(Numpy|PT|TF|Sklearn)?FedAvg(Recipe(WithHE)?|Job)?|(Base)?FedJob|Recipe|ScatterAndGather|InitializeGlobalWeights|\w*Eval\w*"
@@ -38,23 +37,19 @@ _MEAN = "FedActors would average all sites' models by their steps, for all of ru
 
 def list_differences(script: str, facts: RunFacts | None) -> list[Difference]:
     files = JobFiles(script)
-    workflows: list[list[Difference]] = []
-    others: list[Difference] = []
+    differences: list[Difference] = []
     for use in files.uses():
         lineage = list(files.classes.lineage(use.name)) if use.name and not use.is_filter else []
         base = next((name for name in lineage if name.startswith("nvflare.") and _is_component(name)), None)
         if base is None:
             continue
         found = [*_review_class(files, use, lineage, base), *_review_arguments(use, facts)]
-        if use.is_optional and _WORKFLOW.search(base):
-            workflows.append(found)
-        else:
-            others += found
-    if not workflows or all(workflows):
-        return [*others, *(each for found in workflows for each in found)]
-    for each in (each for found in workflows for each in found):
-        not_carried_over(each.what, "The job also offers plain averaging, and FedActors trains that")
-    return others
+        if not use.is_skipped:
+            differences += found
+            continue
+        for each in found:
+            not_carried_over(each.what, "The job skips that with its default options, and FedActors follows those")
+    return differences
 
 
 def _is_component(name: str) -> bool:
