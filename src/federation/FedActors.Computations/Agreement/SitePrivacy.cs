@@ -8,7 +8,10 @@ namespace FedActors.Computations.Agreement;
 /// <param name="Stored">The questions on the run's subject that cost nothing more, with the days of their answers.</param>
 /// <param name="Excess">Why the site cannot pay for a new question, or null.</param>
 internal sealed record SitePrivacy(
-    int Colluders, BudgetBalance? Before, BudgetBalance? After, IReadOnlyDictionary<string, DateOnly> Stored,
+    int Colluders,
+    [property: JsonIgnore(Condition = JsonIgnoreCondition.Never)] BudgetBalance? Before,
+    [property: JsonIgnore(Condition = JsonIgnoreCondition.Never)] BudgetBalance? After,
+    IReadOnlyDictionary<string, DateOnly> Stored,
     string? Excess = null)
 {
     /// <summary>Whether <c>data.csv.group</c> identifies people. Otherwise the guarantee is for single rows.</summary>
