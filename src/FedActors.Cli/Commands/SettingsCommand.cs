@@ -25,7 +25,7 @@ internal static class SettingsCommand
     internal static IEnumerable<string> Explain(string? wanted, bool isBrief = false)
     {
         (string Path, SettingEntry Entry)[] top =
-            [.. new[] { TabularSettings.Reader.RunReference, ReferenceConfiguration.Seed, TabularSettings.Reader.NodeReference, ScenarioSettings.Reference }.SelectMany(file => file.Entries).Select(entry => (entry.Name, entry))];
+            [.. new[] { TabularSettings.Reader.RunReference, ReferenceConfiguration.Seed, TabularSettings.Reader.NodeReference, ScenarioSettings.Reference }.SelectMany(file => file.ForUsers().Entries).Select(entry => (entry.Name, entry))];
         if (wanted is null)
         {
             return [.. top.SelectMany(each => Lines(each.Path, each.Entry)), "", "To see the settings in a section, run "

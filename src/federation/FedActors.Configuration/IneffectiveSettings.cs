@@ -96,6 +96,12 @@ internal static class IneffectiveSettings
         foreach ((string path, SettingEntry entry) in settings.Where(each => root.HasValue(each.Path)))
         {
             HoconOrigin origin = root.OriginOf(path);
+            if (entry.IsRetired)
+            {
+                yield return new IneffectiveSetting(path, origin, "is retired, and its value is now fixed. Remove it.");
+                continue;
+            }
+
             SettingUse? use = useOf(origin);
             string? ignored = use is null ? null : ExplainIgnored(path, use.Options);
             if (ignored is not null)

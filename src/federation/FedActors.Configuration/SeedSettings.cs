@@ -157,10 +157,12 @@ internal static class SeedSettings
         .Set("demote", Pause, o => o.DemoteAfter,
             "How long the leader may go without renewing its lease before it steps down. It must be less than "
             + "seed-node.lease.ttl. null uses three quarters of that setting.", usual: "null")
+            .Internal()
         .Set("renew", Pause, o => o.RenewInterval,
             "How often the leader renews the lease. The interval must be at most half of seed-node.lease.demote, so that one "
             + "slow response from the store is harmless. null uses a quarter of seed-node.lease.ttl, but at most 750 "
             + "ms.", usual: "null")
+            .Internal()
         .Then((section, o) => o.DemoteAfter < o.TimeToLive
             ? o
             : throw section.Error("demote",

@@ -64,6 +64,18 @@ public sealed class HostReaderTests
         Refused(() => TabularSettings.Reader.ReadNode(Texts.Section(text, "node.conf")), start, pieces);
 
     [Fact]
+    public void A_seed_node_whose_kit_states_a_retired_limit_starts_with_the_fixed_value_and_a_warning()
+    {
+        SeedOptions Read(string text) => TabularSettings.Reader.ReadSeed(Texts.Section(text, "seed.conf"));
+
+        SeedOptions seed = Read("seed-node.limits { headers = 20, sessions = 7 }");
+
+        Assert.Equal(Read("").Limits with { SessionsMax = 7 }, seed.Limits);
+        Assert.Equal("seed-node.limits.headers", Assert.Single(seed.Ineffective).Path);
+        Assert.DoesNotContain("headers", Assert.Throws<HoconException>(() => Read("seed-node.limits.headerz = 1")).Message);
+    }
+
+    [Fact]
     public void References_give_the_built_in_defaults()
     {
         SeedOptions seed = TabularSettings.Reader.ReadSeed(Texts.Section("", "a/b/seed.conf")), written = TabularSettings.Reader.ReadSeed(Texts.Section(ReferenceConfiguration.Seed.Text, "a/b/seed.conf"));

@@ -11,7 +11,10 @@ namespace FedActors.Simulation.Tests.Scenarios;
 public sealed class SettingFilesTests
 {
     private static readonly SettingFile[] References =
-        [TabularSettings.Reader.RunReference, ReferenceConfiguration.Seed, TabularSettings.Reader.NodeReference, ScenarioSettings.Reference];
+    [
+        TabularSettings.Reader.RunReference.ForUsers(), ReferenceConfiguration.Seed.ForUsers(),
+        TabularSettings.Reader.NodeReference.ForUsers(), ScenarioSettings.Reference.ForUsers(),
+    ];
 
     public static TheoryData<string, string> Files { get; } =
         new([.. References.Select(file => ($"hocon/{file.Name}", file.Text)),

@@ -18,9 +18,10 @@ internal static class SettingText
                 var text = new StringBuilder();
                 Comment(text, file.Head, "");
                 text.Append('\n');
-                foreach ((int i, SettingEntry entry) in file.Entries.Index())
+                IReadOnlyList<SettingEntry> entries = file.ForUsers().Entries;
+                foreach ((int i, SettingEntry entry) in entries.Index())
                 {
-                    text.Append(i > 0 && (entry.IsSection || file.Entries[i - 1].IsSection) ? "\n" : "");
+                    text.Append(i > 0 && (entry.IsSection || entries[i - 1].IsSection) ? "\n" : "");
                     Write(text, entry, "");
                 }
 

@@ -11,6 +11,12 @@ internal sealed record SettingEntry(string Name, string Sentence, string Type, s
 {
     public bool IsSection => Type.Length == 0;
 
+    /// <summary>Whether only programs and tests state the setting, so that the reference and the help omit it.</summary>
+    public bool IsInternal { get; init; }
+
+    /// <summary>Whether the setting has no effect any more. A kit that states it still starts, with a warning.</summary>
+    public bool IsRetired { get; init; }
+
     /// <summary>Where the setting takes effect; null for a section.</summary>
     public SettingScope? Scope { get; init; }
 
@@ -44,6 +50,9 @@ internal sealed record SettingFile(string Name, string Head, IReadOnlyList<Setti
 {
     public IEnumerable<(string Path, SettingEntry Entry)> Settings { get; } = [.. Entries.SelectMany(entry => entry.Settings)];
 
+    /// <summary>Returns the file with only the settings that users choose.</summary>
+    public SettingFile ForUsers() => new(Name, Head, KeepForUsers(Entries));
+
     /// <summary>
     /// Wraps text at <paramref name="width"/> columns. Text that contains line breaks is split only at those line breaks.
     /// </summary>
@@ -63,4 +72,11 @@ internal sealed record SettingFile(string Name, string Head, IReadOnlyList<Setti
 
         return [.. lines, text];
     }
+
+    private static SettingEntry[] KeepForUsers(IEnumerable<SettingEntry> entries) =>
+    [
+        .. entries.Where(entry => !entry.IsInternal && !entry.IsRetired)
+            .Select(entry => entry with { Inner = KeepForUsers(entry.Inner) })
+            .Where(entry => !entry.IsSection || entry.Inner.Count > 0),
+    ];
 }

@@ -152,6 +152,20 @@ internal sealed class SettingSection<TOptions>
     public SettingSection<TOptions> Protects(SettingScope? where = null) =>
         ChangeLatest(entry => entry.Protecting(where ?? Scopes.Everywhere));
 
+    /// <summary>Declares that the last declaration is not for users. It is read and stored like any other.</summary>
+    public SettingSection<TOptions> Internal() => ChangeLatest(entry => entry with { IsInternal = true });
+
+    /// <summary>Declares settings whose values are now fixed, and that the kits of a host may still state.</summary>
+    public SettingSection<TOptions> Retired(params string[] names) => Several(
+        (section, options) =>
+        {
+            // A setting that has been queried is not rejected as unknown, but would be suggested for a misspelt one.
+            names.Where(section.Value.Fields.ContainsKey).ToList().ForEach(name => section.HasValue(name));
+            return options;
+        },
+        (_, _) => [],
+        () => [.. names.Select(name => new SettingEntry(name, "Retired.", "any value", "", []) { IsRetired = true })]);
+
     /// <summary>Reads all settings. Omitted settings keep their values from <paramref name="defaults"/>.</summary>
     public TOptions Read(ConfigSection section, TOptions defaults)
     {

@@ -1,7 +1,7 @@
 namespace FedActors.Federation.Configuration;
 
 /// <summary>Options for exporting a run's metrics to other tools.</summary>
-public sealed record ExportOptions
+internal sealed record ExportOptions
 {
     /// <summary>The directory for TensorBoard event files, or null to write none.</summary>
     public string? TensorBoard { get; init; }

@@ -136,7 +136,7 @@ internal static class DataSettings
             .OmittedIfUsual().In(SettingScope.Of(SettingPlace.Seed | SettingPlace.Start | SettingPlace.Simulate))
         .Set("agreed-schema", SchemaSetting.Type, o => o.AgreedSchema,
             "Written to the store by seed nodes: the schema that the sites agreed on.")
-            .CountsNever().In(WithSchema)
+            .Internal().CountsNever().In(WithSchema)
         .Section("idx", Idx, o => o.Idx, "An image data set in MNIST format: four IDX files.").In(Source(DataSource.Idx))
         .Section("pictures", ImageSettings.Section, o => o.Pictures, "Images in one folder per class.")
             .In(Source(DataSource.Pictures))

@@ -24,10 +24,10 @@ internal static class FederationSettings
             .CountsAlways().In(Retries)
         .Set("retry-delay-max", RunSettings.Wait, o => o.RetryDelayMax,
             "The maximum delay between retries.")
-            .CountsAlways().In(Retries)
+            .Internal().CountsAlways().In(Retries)
         .Set("retries-max", Whole(0, 1_000_000), o => o.RetriesMax,
             "The number of retries after which a site abandons the task.")
-            .CountsAlways().In(Retries);
+            .Internal().CountsAlways().In(Retries);
 
     public static FederationOptions Defaults { get; } = new TrainingOptions { Run = RunSettings.Defaults };
 
@@ -52,7 +52,7 @@ internal static class FederationSettings
             .CountsNever().In(SettingScope.Of(SettingPlace.Start)).Protects(Unless("project", "none"))
         .Set("signed-request", TextOrNull, o => o.SignedRequest, (o, v) => o with { SignedRequest = v },
             "Written by \"fedactors start\": the project and the run's description, with their owner's signature.")
-            .CountsNever().In(Stored)
+            .Internal().CountsNever().In(Stored)
         .With(LineSettings.Section, o => o, (_, v) => v)
         .Set("seed", Long(), o => (long)o.Seed, (o, v) => o with { Seed = (ulong)v },
             "The random seed for generated data, partitions, the initial model, cohorts and batches. The same random seed and "
@@ -98,7 +98,7 @@ internal static class FederationSettings
         .Set("agreed-cell-min", Whole(1), o => o.CellMin,
             "Written to the store by seed nodes: the highest disclosure threshold (node.policy.cell-min) among the sites whose "
             + "statistics or scores are summed.")
-            .CountsNever().In(Stored)
+            .Internal().CountsNever().In(Stored)
         .Set("threads", Whole(0, 1024), o => o.Threads,
             "The number of threads for training and evaluation; 0 uses one per core. It never affects results.")
             .CountsNever().In(Everywhere);

@@ -10,7 +10,7 @@ internal static class LineSettings
     private static readonly SettingEntry Entry = new(Name,
         "Written by \"fedactors retrain\": the first run of the line, the run whose model this one must beat, and in a "
         + "comparison the run that is compared with it. See docs/reference/operations.md.",
-        "section with first, predecessor and compared, or null", "null", []);
+        "section with first, predecessor and compared, or null", "null", []) { IsInternal = true };
 
     public static SettingSection<FederationOptions> Section { get; } =
         new SettingSection<FederationOptions>().Several(Read, Write, () => [Entry]).In(Scopes.Stored);

@@ -99,7 +99,7 @@ internal static class ModelSettings
         .Set("is-default", Flag, o => o.IsDefault,
             "Written by \"fedactors init\" if it has chosen kind = auto. A rehearsal of the folder then trains the linear model "
             + "if an option such as --rounds excludes auto.")
-            .CountsNever().OmittedIfUsual().In(TheRun & Model(ModelKind.Auto))
+            .Internal().CountsNever().OmittedIfUsual().In(TheRun & Model(ModelKind.Auto))
         .With(added, o => o, (_, v) => v)
         .Set("script", OwnFile, o => o.Script,
             "The Python training script (for kind = python or nvflare), the Flower app's pyproject.toml (kind = flower), or "
@@ -133,22 +133,22 @@ internal static class ModelSettings
             .In(OfCluster & NamesCode & When("model.code", o => o.Model.CodeDemand, CodeDemand.Same))
         .Set("archive", OwnFile, o => o.Archive,
             "Written by \"fedactors init\": the packed code that the seed node's own run sends to the sites.")
-            .CountsNever().OmittedIfUsual().In(SettingScope.Of(SettingPlace.Seed) & NamesCode)
+            .Internal().CountsNever().OmittedIfUsual().In(SettingScope.Of(SettingPlace.Seed) & NamesCode)
         .Set("made-for", TextOrNull, o => o.MadeFor,
             "Written by \"fedactors init\" and \"fedactors start\": the inputs and outputs of the initial model.")
-            .CountsNever().OmittedIfUsual().In(Stored | TheRun)
+            .Internal().CountsNever().OmittedIfUsual().In(Stored | TheRun)
         .Set("from-split", TextOrNull, o => o.FromSplit,
             "Written to the store: the settings that chose the test rows of the model in model.from.")
-            .CountsNever().OmittedIfUsual().In(Stored)
+            .Internal().CountsNever().OmittedIfUsual().In(Stored)
         .Set("prepared-with", TextOrNull, o => o.PreparedWith,
             "Written by the dashboard: a digest of the settings for which the reused code was prepared.")
-            .CountsNever().OmittedIfUsual().In(Stored)
+            .Internal().CountsNever().OmittedIfUsual().In(Stored)
         .Set("shape-only", Flag, o => o.IsShapeOnly,
             "Written by \"fedactors start\": the run trains nothing, and ends when its sites have agreed on their columns.")
-            .CountsNever().OmittedIfUsual().In(Stored)
+            .Internal().CountsNever().OmittedIfUsual().In(Stored)
         .Set("named-code", NamedCode, o => o.Code,
             "Written by \"fedactors start\" and by seed nodes: the name and digest of the code that the sites must have.")
-            .CountsNever().OmittedIfUsual().In(Stored)
+            .Internal().CountsNever().OmittedIfUsual().In(Stored)
         .Set("class", TextOrNull, o => o.Class,
             "With kind = module, the name of your class, which must derive from torch.nn.Module<Tensor, Tensor>; null if "
             + "the assembly has only one. With kind = "
@@ -187,7 +187,7 @@ internal static class ModelSettings
             .In(When("model.normalisation", o => o.Model.Normalisation, Normalisation.Group))
         .Set("whole", TextOrNull, o => o.Whole,
             "Written to the store by seed nodes: the complete initial model of a run that uses training.parameters.")
-            .CountsNever().In(Stored)
+            .Internal().CountsNever().In(Stored)
         .Set("parameters", Whole(1, Core.Vectors.ModelShape.DimensionMax), o => o.Parameters,
             "The length of the flat vector for kind = none.").CountsAlways()
             .In(Model(ModelKind.None))

@@ -46,16 +46,16 @@ internal static class RunSettings
         .Set("percentile", Number(above: 0, max: 1), o => o.Percentile,
             "The percentile of the sites' recent response times on which the deadline is based, as a fraction (0.9 is the 90th "
             + "percentile). Lower values exclude more slow sites.")
-            .CountsAlways().In(Adaptive)
+            .Internal().CountsAlways().In(Adaptive)
         .Set("factor", Number(1, 1000), o => o.Factor,
             "The factor by which the response time at the chosen percentile is multiplied to give the deadline. Values above 1 "
             + "allow for variation between rounds.")
-            .CountsAlways().In(Adaptive)
+            .Internal().CountsAlways().In(Adaptive)
         .Set("at-least", Wait, o => o.AtLeast, "The minimum deadline, however fast the sites are.").CountsAlways().In(Adaptive)
         .Set("window", Whole(1, 1_000_000), o => o.Window,
             "The number of recent updates whose response times determine the deadline. With a smaller window, the deadline "
             + "adapts sooner. run.deadline applies until ten updates have been observed.")
-            .CountsAlways().In(Adaptive);
+            .Internal().CountsAlways().In(Adaptive);
 
     private static readonly SettingSection<TaskSizingOptions> TaskSizing = new SettingSection<TaskSizingOptions>()
         .Set("enabled", Flag, o => o.Enabled,
@@ -67,7 +67,7 @@ internal static class RunSettings
             .CountsAlways().In(Sized)
         .Set("steps-min", Whole(1), o => o.StepsMin,
             "The minimum number of steps per task. If even this many steps take too long, the batch size is reduced.")
-            .CountsAlways().In(Sized);
+            .Internal().CountsAlways().In(Sized);
 
     private static readonly SettingSection<SuspicionOptions> Suspicion = new SettingSection<SuspicionOptions>()
         .Set("phi-max", Number(0, 1000), o => o.PhiMax,
@@ -78,7 +78,7 @@ internal static class RunSettings
         .Set("pause-min", Wait, o => o.PauseMin,
             "How late a heartbeat may always be without the site being considered lost. null means 3 s: with "
             + "clients.heartbeat = 1 s, a silent site is then detected after 4 to 5 s.", usual: "null")
-            .CountsAlways();
+            .Internal().CountsAlways();
 
     public static RunOptions Defaults { get; } = new()
     {
@@ -277,7 +277,8 @@ internal static class RunSettings
             "The maximum weight of a site, in examples. A site with more examples is weighted as if it had this many.")
             .CountsAlways().In(TheRun | (Nodes & When("synthetic updates", o => o.DrawsUpdates)))
         .Set("started-by", TextOrNull, o => o.StartedBy,
-            "Written to the store by seed nodes: the operator who started the run with \"fedactors start\".").CountsNever()
+            "Written to the store by seed nodes: the operator who started the run with \"fedactors start\".")
+            .Internal().CountsNever()
             .In(Stored);
 
     private static RunOptions ReadMembersExpected(ConfigSection section, RunOptions run)

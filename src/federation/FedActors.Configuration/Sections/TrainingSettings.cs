@@ -132,7 +132,7 @@ internal static class TrainingSettings
         .In(TheRun & When("run.mode = rounds and real training", o => o.CanBeAutomatic))
         .Set("chosen", Texts, o => o.Chosen,
             "Recorded automatically in the store: the names of the settings that training.automatic chooses.")
-        .OmittedIfUsual().CountsNever().In(Stored)
+        .Internal().OmittedIfUsual().CountsNever().In(Stored)
         // A run can be extended, so whether it chooses its end is no part of its identity. Older runs lack the other choices.
         .OnlyIdentity("chosen", o => string.Join(
             ' ', o.Chosen.Except(["run.rounds", "training.optimizer", "training.steps-max", "validation-rows"])))
@@ -151,7 +151,7 @@ internal static class TrainingSettings
         .Set("table-defaults", Texts, o => o.TableDefaults,
             "Recorded automatically in the store: the names of the settings that took their default values for tabular data. "
             + "These settings revert to the general defaults if no site has tabular data.")
-            .CountsNever().In(Stored)
+            .Internal().CountsNever().In(Stored)
         .Set("synthetic", Flag, o => o.SyntheticTraining,
             "Whether sites generate random updates instead of training, to benchmark the rest of the system. The model learns "
             + "nothing.")

@@ -84,11 +84,11 @@ internal static class RequestSettings
         .Set("sent-defaults", Texts, o => o.SentDefaults,
             "Written to the store: records which of data.csv.regression and data.csv.test-share the run file explicitly sets "
             + "to the default value, so that the value is still sent to the sites.")
-            .CountsNever().In(Stored)
+            .Internal().CountsNever().In(Stored)
         .Set("asks-about-series", Flag, o => o.AsksAboutSeries,
             "Written by FedActors for a new run: it stops and asks for data.time-column if the rows of all sites are a series "
             + "by a column of dates.")
-            .CountsNever().OmittedIfUsual().In(TheRun)
+            .Internal().CountsNever().OmittedIfUsual().In(TheRun)
         .With(ColumnTableSettings.Section, o => o, (_, v) => v)
         .Then(Complete);
 
