@@ -6,7 +6,7 @@ namespace FedActors.Actors;
 /// Sends inputs to a stand-alone <see cref="ExecutorActor{TInput}"/>. Each call reports whether the input was queued, or was
 /// refused because the mailbox is full or the actor has stopped.
 /// </summary>
-public sealed class ActorInbox<TInput>(IActorRef actor, ActorLimits seat) : IInbox<TInput>
+internal sealed class ActorInbox<TInput>(IActorRef actor, ActorLimits seat) : IInbox<TInput>
     where TInput : class
 {
     private readonly RunInbox<TInput> _inbox = seat.InboxOf<TInput>();

@@ -4,7 +4,7 @@ namespace FedActors.Actors;
 /// <param name="work">The pool that runs the actor's long-running work.</param>
 /// <param name="mailboxMax">The maximum number of queued inputs. Timers and completed work do not count.</param>
 /// <param name="failed">Receives the exception if the actor stops because of a failure.</param>
-public sealed class ActorLimits(IWorkPool work, int mailboxMax, Action<Exception> failed)
+internal sealed class ActorLimits(IWorkPool work, int mailboxMax, Action<Exception> failed)
 {
     /// <summary>
     /// The maximum number of times that a client is restarted within <see cref="RestartsWithin"/>. A further failure stops the

@@ -7,7 +7,7 @@ using Akka.Event;
 namespace FedActors.Actors;
 
 /// <summary>Provides the local actor system of a process that is not a cluster member.</summary>
-public static class ActorSystems
+internal static class ActorSystems
 {
     // Akka's logging and shutdown hooks are disabled. Host programs provide their own logging and shutdown handling, and each
     // actor reports its own failures.

@@ -7,7 +7,7 @@ namespace FedActors.Actors;
 /// sites' updates and times out stragglers. <see cref="RunMachine"/> decides, and <see cref="RoundExecutor"/> performs. The phases
 /// of a round are in the machine and not in <c>Become</c>, so that the simulator and chaos run the same decisions.
 /// </summary>
-public sealed class AggregatorActor : ExecutorActor<RunInput>
+internal sealed class AggregatorActor : ExecutorActor<RunInput>
 {
     private readonly RoundExecutor _executor;
 

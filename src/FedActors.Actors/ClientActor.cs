@@ -8,7 +8,7 @@ namespace FedActors.Actors;
 /// If the whole process dies, the aggregator receives <see cref="RunInput.SessionLost"/>. Follow-up queries change no state at a
 /// site, so the session gives them directly to <c>FollowUpAnswerer</c> (decision 38).
 /// </summary>
-public sealed class ClientActor : ExecutorActor<ClientInput>
+internal sealed class ClientActor : ExecutorActor<ClientInput>
 {
     private readonly ClientExecutor _executor;
 

@@ -7,7 +7,7 @@ namespace FedActors.Actors;
 /// Hosts an executor in an actor. Each message, timer and completed work item is delivered as one input. If the actor stops
 /// before its executor, its successor inherits the executor, the unreceived messages and the timers.
 /// </summary>
-public abstract class ExecutorActor<TInput> : UntypedActor, IExecutorHost<TInput>, IWithTimers
+internal abstract class ExecutorActor<TInput> : UntypedActor, IExecutorHost<TInput>, IWithTimers
     where TInput : class
 {
     /// <summary>

@@ -7,10 +7,10 @@ namespace Contracts;
 /// <summary>Contract tests for every blob store.</summary>
 public abstract class BlobStoreContract
 {
-    protected abstract IBlobStore Blobs { get; }
+    private protected abstract IBlobStore Blobs { get; }
 
     /// <summary>Opens the same store as another process would.</summary>
-    protected abstract IBlobStore Another();
+    private protected abstract IBlobStore Another();
 
     [Theory]
     [InlineData(0)]

@@ -8,7 +8,7 @@ namespace Contracts;
 public abstract class CentreReportsContract
 {
     /// <summary>The store under test, initially empty.</summary>
-    protected abstract ICentreReports Reports { get; }
+    private protected abstract ICentreReports Reports { get; }
 
     [Fact]
     public void The_last_word_of_each_site_is_kept_run_by_run_and_an_earlier_one_that_comes_late_changes_nothing()

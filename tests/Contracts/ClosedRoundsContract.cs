@@ -8,10 +8,10 @@ namespace Contracts;
 /// <summary>Contract tests for how a region stores the round whose sum it sends to the parent run.</summary>
 public abstract class ClosedRoundsContract
 {
-    protected abstract IClosedRounds ClosedOf(SeedIncarnation seed);
+    private protected abstract IClosedRounds ClosedOf(SeedIncarnation seed);
 
     /// <summary>Makes the given seed node the leader, replacing any current leader.</summary>
-    protected abstract Epoch Lead(SeedIncarnation seed);
+    private protected abstract Epoch Lead(SeedIncarnation seed);
 
     [Fact]
     public void Whoever_leads_next_finds_the_last_one_as_it_was()

@@ -12,10 +12,10 @@ public abstract class LeaseStoreContract
     protected static TimeSpan Short { get; } = TimeSpan.FromMilliseconds(200);
 
     /// <summary>The lease store of one seed node.</summary>
-    protected abstract ILeaseStore Lease { get; }
+    private protected abstract ILeaseStore Lease { get; }
 
     /// <summary>Opens the same lease store for another seed node.</summary>
-    protected abstract ILeaseStore Another();
+    private protected abstract ILeaseStore Another();
 
     /// <summary>Advances the store's clock by at least the given time.</summary>
     protected abstract void Pass(TimeSpan time);

@@ -16,7 +16,7 @@ public abstract class ModelStoreContract
     // The file stores "b" before "w", so this order detects a store that loses the shape.
     protected static ModelShape Shape { get; } = ModelShape.Of(("w", [2, 2]), ("b", [2]));
 
-    protected abstract IModelStore Store { get; }
+    private protected abstract IModelStore Store { get; }
 
     [Fact]
     public void Stored_model_is_found_by_the_digest_of_its_file()
@@ -103,5 +103,5 @@ public abstract class ModelStoreContract
         Assert.Null(Store.Find(digests[2]));
     }
 
-    protected static ModelVector Model(int value) => new(Shape, [value, 2, 3, 4, 5, 6]);
+    private protected static ModelVector Model(int value) => new(Shape, [value, 2, 3, 4, 5, 6]);
 }

@@ -11,10 +11,10 @@ public abstract class ReceiptStoreContract
     private static readonly RoundNumber Round = new(2);
 
     /// <summary>The store under test, initially empty.</summary>
-    protected abstract IReceiptStore Receipts { get; }
+    private protected abstract IReceiptStore Receipts { get; }
 
     /// <summary>The same store, opened as by a process that has not written to it.</summary>
-    protected virtual IReceiptStore Reopened => Receipts;
+    private protected virtual IReceiptStore Reopened => Receipts;
 
     [Fact]
     public void Receipts_are_found_by_run_round_and_root_and_by_nothing_less()

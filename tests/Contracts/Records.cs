@@ -6,7 +6,7 @@ using FedActors.Core.Rounds;
 namespace Contracts;
 
 /// <summary>Creates records for a fictitious run.</summary>
-public static class Records
+internal static class Records
 {
     public const string Run = "run";
 

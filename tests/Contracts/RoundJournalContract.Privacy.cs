@@ -10,7 +10,7 @@ namespace Contracts;
 public abstract partial class RoundJournalContract
 {
     /// <summary>Returns the privacy ledger that the given seed node writes to.</summary>
-    protected abstract IPrivacyLedgerStore LedgerOf(SeedIncarnation seed);
+    private protected abstract IPrivacyLedgerStore LedgerOf(SeedIncarnation seed);
 
     [Fact]
     public void Ledger_of_a_population_that_never_was_charged_is_empty() => Assert.Empty(LedgerOf(SomeSeeds.A).Read("nobody"));

@@ -11,10 +11,10 @@ public abstract partial class RoundJournalContract
     private const string Run = Records.Run;
 
     /// <summary>Returns the journal that the given seed node writes to.</summary>
-    protected abstract IRoundJournal JournalOf(SeedIncarnation seed);
+    private protected abstract IRoundJournal JournalOf(SeedIncarnation seed);
 
     /// <summary>Makes the given seed node the leader in a new epoch, replacing any current leader.</summary>
-    protected abstract Epoch Lead(SeedIncarnation seed);
+    private protected abstract Epoch Lead(SeedIncarnation seed);
 
     [Fact]
     public void Each_leader_has_a_greater_epoch_and_the_first_is_one()
@@ -151,7 +151,7 @@ public abstract partial class RoundJournalContract
     [Fact]
     public void Round_zero_cannot_be_asked_for() => Assert.Throws<ArgumentOutOfRangeException>(() => JournalOf(SomeSeeds.A).Read(Run, 0));
 
-    protected RoundRecord[] Commit(int count)
+    private protected RoundRecord[] Commit(int count)
     {
         Epoch epoch = Lead(SomeSeeds.A);
         var records = new RoundRecord[count];

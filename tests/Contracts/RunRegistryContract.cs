@@ -8,12 +8,12 @@ namespace Contracts;
 /// <summary>Contract tests for every run registry.</summary>
 public abstract class RunRegistryContract
 {
-    protected abstract IRunRegistry Runs { get; }
+    private protected abstract IRunRegistry Runs { get; }
 
-    protected abstract IRoundJournal JournalOf(SeedIncarnation seed);
+    private protected abstract IRoundJournal JournalOf(SeedIncarnation seed);
 
     /// <summary>Makes the given seed node the leader.</summary>
-    protected abstract Epoch Lead(SeedIncarnation seed);
+    private protected abstract Epoch Lead(SeedIncarnation seed);
 
     [Fact]
     public void Run_is_noted_once_with_what_it_began_with()

@@ -5,7 +5,7 @@ namespace Contracts;
 /// <summary>Contract tests for every source of secret random bytes.</summary>
 public abstract class SecretRandomnessContract
 {
-    protected abstract ISecretRandomness Randomness { get; }
+    private protected abstract ISecretRandomness Randomness { get; }
 
     [Theory]
     [InlineData(0)]

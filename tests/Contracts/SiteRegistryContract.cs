@@ -9,7 +9,7 @@ public abstract class SiteRegistryContract
 {
     private static readonly SiteName North = new("north", new ClientId(3)), South = new("south", new ClientId(1));
 
-    protected abstract ISiteRegistry Sites { get; }
+    private protected abstract ISiteRegistry Sites { get; }
 
     [Fact]
     public void Each_process_of_a_site_is_a_new_life()

@@ -4,7 +4,7 @@ using FedActors.Core.Leadership;
 namespace Contracts;
 
 /// <summary>Fictitious seed nodes and their lease claims.</summary>
-public static class SomeSeeds
+internal static class SomeSeeds
 {
     public static SeedIncarnation A { get; } = Named("seed-a");
 

@@ -140,7 +140,7 @@ public sealed class PrivateModelTests
     [InlineData(Activation.Relu, Loss.CrossEntropy, 3)]
     [InlineData(Activation.Tanh, Loss.BinaryCrossEntropy, 1)]
     [InlineData(Activation.Sigmoid, Loss.MeanSquaredError, 1)]
-    public void A_row_s_gradient_matches_finite_differences(Activation activation, Loss loss, int outputs)
+    internal void A_row_s_gradient_matches_finite_differences(Activation activation, Loss loss, int outputs)
     {
         var spec = ModelSpec.Mlp([5, 4, 3, outputs], activation, loss);
         float[] parameters = spec.Initialise(seed: 3).Values.ToArray();

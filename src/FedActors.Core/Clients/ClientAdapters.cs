@@ -1,7 +1,7 @@
 namespace FedActors.Core.Clients;
 
 /// <summary>Released members of the client's types that the kernel cannot declare, because it lacks their types.</summary>
-public static class ClientAdapters
+internal static class ClientAdapters
 {
     private const string UseRun = "Call Run. Only the orders of masked training have this member.";
 

@@ -7,7 +7,7 @@ namespace FedActors.Core.Compression;
 /// The names and lengths of the tensors in a compressed update's file. The run's settings and the model determine them, so a
 /// file of the wrong length can be refused without being read.
 /// </summary>
-public sealed class CodePlan
+internal sealed class CodePlan
 {
     /// <summary>
     /// The name of the tensor that holds the indices of the selected values (I32, ascending). Present only in sparse updates.
@@ -126,7 +126,7 @@ public sealed class CodePlan
 /// The layout of an update: the changes to several vectors of equal length (the model first), followed by scalar values.
 /// </summary>
 /// <param name="Numbers">The number of trailing scalars, which are never compressed.</param>
-public readonly record struct UpdateParts(int Vectors, int VectorLength, int Numbers)
+internal readonly record struct UpdateParts(int Vectors, int VectorLength, int Numbers)
 {
     /// <summary>The ranges that are not compressed; null if there are none.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
@@ -141,4 +141,4 @@ public readonly record struct UpdateParts(int Vectors, int VectorLength, int Num
 }
 
 /// <summary>Consecutive values of an update.</summary>
-public readonly record struct ValueRange(int Offset, int Length);
+internal readonly record struct ValueRange(int Offset, int Length);

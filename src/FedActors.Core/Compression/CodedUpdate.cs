@@ -3,7 +3,7 @@ using System.Numerics.Tensors;
 namespace FedActors.Core.Compression;
 
 /// <summary>A compressed update in memory, in the file format in which it is sent and stored.</summary>
-public sealed class CodedUpdate : IEncodedUpdate
+internal sealed class CodedUpdate : IEncodedUpdate
 {
     private readonly byte[] _head;
     private readonly (string Name, long Begin, byte[] Bytes)[] _tensors;

@@ -9,7 +9,7 @@ namespace FedActors.Core.Metrics;
 /// <param name="PersonalAccuracy">
 /// The accuracy of the site's personal model; null if it is not disclosed or the strategy has no personal models.
 /// </param>
-public sealed record CentreReport(int Round, double? Accuracy = null, double? Loss = null, double? PersonalAccuracy = null, double? PersonalLoss = null)
+internal sealed record CentreReport(int Round, double? Accuracy = null, double? Loss = null, double? PersonalAccuracy = null, double? PersonalLoss = null)
 {
     /// <summary>
     /// The global model's aggregated predictions on the held-out examples; null if the site does not disclose them.

@@ -1,7 +1,7 @@
 namespace FedActors.Core.Edges;
 
 /// <summary>Evaluates a global model on test examples held by the aggregator.</summary>
-public interface IEvaluator
+internal interface IEvaluator
 {
     /// <summary>
     /// Evaluates the model. The result is bit-identical for the same model, regardless of the number of threads.

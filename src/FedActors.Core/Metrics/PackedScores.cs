@@ -7,7 +7,7 @@ namespace FedActors.Core.Metrics;
 /// The sums in base64. Each is a zigzag-encoded varint (7 bits per byte, lowest first). A zero is followed by the number of
 /// further zeros.
 /// </param>
-public sealed record PackedScores(int Classes, int Outputs, string Sums)
+internal sealed record PackedScores(int Classes, int Outputs, string Sums)
 {
     /// <summary>The maximum number of sums in a packed set of scores; enough for about a hundred classes.</summary>
     public const int SumsMax = 50_100;
@@ -121,7 +121,7 @@ public sealed record PackedScores(int Classes, int Outputs, string Sums)
 }
 
 /// <summary>The level of detail that remains in a site's scores after disclosure control.</summary>
-public enum ScoreDetail
+internal enum ScoreDetail
 {
     Exact,
 
@@ -142,4 +142,4 @@ public enum ScoreDetail
 /// <see cref="ScoreDigits.Steps"/> equal intervals, and this is the start of the interval that contains that site's value. Null
 /// if no site discloses its interval.
 /// </param>
-public sealed record SummedScores(ScoreCounts Counts, int Sites, double? WorstFrom);
+internal sealed record SummedScores(ScoreCounts Counts, int Sites, double? WorstFrom);

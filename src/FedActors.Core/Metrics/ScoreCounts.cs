@@ -9,7 +9,7 @@ namespace FedActors.Core.Metrics;
 /// examples, and the accuracy at each confidence level. For regression: the sums of the errors and of the true values, and of
 /// their squares.
 /// </remarks>
-public sealed class ScoreCounts
+internal sealed class ScoreCounts
 {
     /// <summary>
     /// The maximum number of classes. For a model with more classes, only the metrics in <see cref="Evaluation"/> are computed.

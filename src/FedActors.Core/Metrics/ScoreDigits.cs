@@ -12,7 +12,7 @@ namespace FedActors.Core.Metrics;
 /// detected from their sum. A histogram of the sites by <see cref="ModelMetrics.Accuracy"/> or <see cref="ModelMetrics.R2"/>
 /// follows, with equal intervals from 0 to 1. It gives a lower bound on the model's quality at the worst site.
 /// </remarks>
-public static class ScoreDigits
+internal static class ScoreDigits
 {
     /// <summary>The maximum number of sites whose vectors can be summed exactly.</summary>
     public const int SitesMax = 1 << (Float32Bits - DigitBits);

@@ -4,7 +4,7 @@ namespace FedActors.Core.Edges;
 /// A site's record of the runs that it has taken part in. The record survives restarts, so that an aggregator cannot roll the
 /// site back to an earlier round. Thread-safe.
 /// </summary>
-public interface ISiteMemory
+internal interface ISiteMemory
 {
     /// <summary>Returns the record of a run, or null if this site has never taken part in it.</summary>
     SeenRun? Find(string runId);

@@ -1,7 +1,7 @@
 namespace FedActors.Core.Policy;
 
 /// <summary>A site's minimum requirements for secure aggregation, regardless of the run's configuration.</summary>
-public sealed record MaskStrength
+internal sealed record MaskStrength
 {
     /// <summary>
     /// The minimum collusion tolerance, in [0, 1): the fraction of a cohort that can collude with the aggregator without

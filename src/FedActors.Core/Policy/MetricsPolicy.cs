@@ -1,7 +1,7 @@
 namespace FedActors.Core.Policy;
 
 /// <summary>Controls which metrics a site discloses, and how much noise it adds to them.</summary>
-public sealed record MetricsPolicy
+internal sealed record MetricsPolicy
 {
     // Noise is sampled as integers on a fine grid, because the low bits of a floating-point result can reveal the value before
     // noise was added (Mironov 2012).

@@ -6,7 +6,7 @@ namespace FedActors.Core.Policy;
 /// The digest of the model that the last committed round produced; null if the aggregator did not report it.
 /// </param>
 /// <param name="Revealed">The last round for which the site revealed unmasking shares; 0 if none.</param>
-public sealed record SeenRun(RoundNumber Committed, Sha256Digest? NextModel, RoundNumber Revealed = default, int Reveals = 0)
+internal sealed record SeenRun(RoundNumber Committed, Sha256Digest? NextModel, RoundNumber Revealed = default, int Reveals = 0)
 {
     /// <summary>
     /// The maximum number of times a site reveals unmasking shares for one round: once normally, and once more if the
@@ -137,7 +137,7 @@ public sealed record SeenRun(RoundNumber Committed, Sha256Digest? NextModel, Rou
 /// The sum of 1 / z^2 over all releases; 0 if there were none. Rounds in which this site was not sampled give no privacy
 /// amplification.
 /// </param>
-public readonly record struct SpentPrivacy(double InverseSquares)
+internal readonly record struct SpentPrivacy(double InverseSquares)
 {
     /// <summary>Returns the exact epsilon for the given delta.</summary>
     /// <param name="delta">Above 0 and below 1.</param>

@@ -7,7 +7,7 @@ namespace FedActors.Core.Policy;
 /// policy is an allow-list: without <see cref="Runs"/> it allows no run. Its decisions depend on no state other than
 /// <see cref="ISiteMemory"/>.
 /// </summary>
-public sealed record SitePolicy
+internal sealed record SitePolicy
 {
     /// <summary>
     /// Wildcard patterns for the allowed run names: * matches any sequence of characters and ? matches one character.
@@ -247,4 +247,4 @@ public sealed record SitePolicy
 /// <summary>The reason why a site refuses a task.</summary>
 /// <param name="Rule">The name of the violated rule. This is all that the aggregator learns.</param>
 /// <param name="Detail">What was found and what the site allows, for the site's own log.</param>
-public sealed record PolicyRefusal(string Rule, string Detail);
+internal sealed record PolicyRefusal(string Rule, string Detail);

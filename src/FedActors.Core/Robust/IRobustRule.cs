@@ -4,7 +4,7 @@ namespace FedActors.Core.Aggregation.Robust;
 /// Combines a round's updates into one vector while tolerating malicious updates. All updates have equal weight, because a
 /// site's example count cannot be verified.
 /// </summary>
-public interface IRobustRule
+internal interface IRobustRule
 {
     string Name { get; }
 

@@ -6,7 +6,7 @@ namespace FedActors.Core.Aggregation.Robust;
 /// A round's updates as the input of a robust rule: n rows in slot order, processed block by block on all threads. Each thread
 /// uses O(block size * n) memory, plus O(n^2) for distances. The order of summation depends only on n and the update length d.
 /// </summary>
-public sealed class KeptUpdates
+internal sealed class KeptUpdates
 {
     internal const int BlockLengthMax = 1 << 13;
 

@@ -3,7 +3,7 @@ using System.Runtime.Intrinsics;
 namespace FedActors.Core.Aggregation.Robust;
 
 /// <summary>A subset of the columns of a round's updates, with each column sorted in ascending order.</summary>
-public readonly ref struct SortedColumns
+internal readonly ref struct SortedColumns
 {
     private readonly ReadOnlySpan<float> _values;
     private readonly int _width;
@@ -61,7 +61,7 @@ public readonly ref struct SortedColumns
 
 /// <summary>Reduces each column to one value.</summary>
 /// <param name="result">Receives one float64 value per column. It holds zeros on entry.</param>
-public delegate void ColumnRule(SortedColumns sorted, Span<double> result);
+internal delegate void ColumnRule(SortedColumns sorted, Span<double> result);
 
 /// <summary>
 /// Sorts many columns at once by branch-free compare-and-exchange operations on whole rows, sixteen columns at a time.

@@ -6,7 +6,7 @@ namespace FedActors.Core.Protocol;
 /// The reason why a safetensors file was refused. The names up to <see cref="MetadataIncompleteBuffer"/> match those of the
 /// reference library.
 /// </summary>
-public enum SafetensorsFault
+internal enum SafetensorsFault
 {
     None,
     HeaderTooSmall,
@@ -41,7 +41,7 @@ public enum SafetensorsFault
 /// <param name="surplus">
 /// The number of bytes beyond the size that the header describes; negative if bytes are missing, and 0 for other faults.
 /// </param>
-public sealed class SafetensorsException(SafetensorsFault fault, string message, long surplus = 0) : Exception(message)
+internal sealed class SafetensorsException(SafetensorsFault fault, string message, long surplus = 0) : Exception(message)
 {
     // The maximum length of the short message. Names and shapes come from the file and can be millions of characters long.
     private const int MessageMax = 400;

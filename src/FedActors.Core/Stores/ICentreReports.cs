@@ -1,7 +1,7 @@
 namespace FedActors.Core.Edges;
 
 /// <summary>Stores each site's latest evaluation report for a run. Thread-safe.</summary>
-public interface ICentreReports
+internal interface ICentreReports
 {
     /// <summary>Stores a site's report. A report for an earlier round than the stored one is ignored.</summary>
     /// <param name="bestRound">

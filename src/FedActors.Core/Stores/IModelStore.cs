@@ -1,7 +1,7 @@
 namespace FedActors.Core.Edges;
 
 /// <summary>Stores global models by digest. A stored model never changes.</summary>
-public interface IModelStore
+internal interface IModelStore
 {
     /// <summary>Stores a model durably and returns its digest. Idempotent.</summary>
     Sha256Digest Put(ModelVector model);
@@ -34,7 +34,7 @@ public interface IModelStore
 /// <summary>
 /// A content-addressed store of immutable blobs, such as models as safetensors files, keyed by SHA-256. Thread-safe.
 /// </summary>
-public interface IBlobStore
+internal interface IBlobStore
 {
     /// <summary>Stores a blob durably. Idempotent.</summary>
     /// <param name="digest">

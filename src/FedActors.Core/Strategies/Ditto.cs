@@ -14,7 +14,7 @@ namespace FedActors.Core.Strategies;
 /// The strategy's settings. With <c>lambda</c> = 0, personal models are trained purely locally; larger values keep them closer
 /// to the global model.
 /// </param>
-public sealed class Ditto(IStrategySettings settings) : AveragingStrategy(settings.ServerRate(1))
+internal sealed class Ditto(IStrategySettings settings) : AveragingStrategy(settings.ServerRate(1))
 {
     private const string Personal = "personal";
 

@@ -9,7 +9,7 @@ namespace FedActors.Core.Strategies;
 /// implementations of FedAvgM use heavy-ball momentum.
 /// </remarks>
 /// <param name="settings">The strategy's settings: the momentum <c>beta</c>, in [0, 1), and the <c>nesterov</c> flag.</param>
-public sealed class FedAvgM(IStrategySettings settings) : Strategy
+internal sealed class FedAvgM(IStrategySettings settings) : Strategy
 {
     private readonly double _serverRate = settings.ServerRate(1);
     private readonly double _beta = settings.Number("beta", 0.9, 0, 0.9999,

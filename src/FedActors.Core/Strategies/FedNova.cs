@@ -15,7 +15,7 @@ namespace FedActors.Core.Strategies;
 /// <param name="settings">
 /// The strategy's settings. <c>mu</c> is the non-negative coefficient of a proximal term, as in FedProx.
 /// </param>
-public sealed class FedNova(IStrategySettings settings) : Strategy
+internal sealed class FedNova(IStrategySettings settings) : Strategy
 {
     private readonly double _serverRate = settings.ServerRate(1);
     private readonly double _mu = settings.Number("mu", 0, 0, 1e6, "The strength of the proximal term, as in FedProx; 0 "

@@ -6,7 +6,7 @@ namespace FedActors.Core.Strategies;
 /// cosine and linear schedules, the number of rounds until the rate reaches that fraction of its full value.
 /// </param>
 /// <param name="WarmUp">The number of initial rounds in which the rate rises linearly to its full value.</param>
-public sealed record LearningRateSchedule(ScheduleKind Kind, int Rounds, double Factor, int WarmUp)
+internal sealed record LearningRateSchedule(ScheduleKind Kind, int Rounds, double Factor, int WarmUp)
 {
     public static LearningRateSchedule Constant { get; } = new(ScheduleKind.Constant, 1, 1, 0);
 
@@ -32,7 +32,7 @@ public sealed record LearningRateSchedule(ScheduleKind Kind, int Rounds, double 
     }
 }
 
-public enum ScheduleKind
+internal enum ScheduleKind
 {
     Constant,
 

@@ -16,7 +16,7 @@ namespace FedActors.Core.Strategies;
 /// The strategy's settings: <c>alpha</c> is the learning rate of the adaptation step, <c>hessian-free</c> selects the
 /// Hessian-free variant, and <c>delta</c> is the finite-difference step.
 /// </param>
-public sealed class PerFedAvg(IStrategySettings settings) : AveragingStrategy(settings.ServerRate(1))
+internal sealed class PerFedAvg(IStrategySettings settings) : AveragingStrategy(settings.ServerRate(1))
 {
     private readonly double _alpha = settings.Number("alpha", 0.01, 1e-9, 1e3, "The learning rate of the single step with "
         + "which a site adapts the model.");

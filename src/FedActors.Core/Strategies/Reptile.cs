@@ -9,7 +9,7 @@ namespace FedActors.Core.Strategies;
 /// is the server's learning rate. All sites have equal weight. A site's personal model is phi after its local training.
 /// </remarks>
 /// <param name="settings">The strategy's settings. Only the server's learning rate is read.</param>
-public sealed class Reptile(IStrategySettings settings) : AveragingStrategy(settings.ServerRate(0.5))
+internal sealed class Reptile(IStrategySettings settings) : AveragingStrategy(settings.ServerRate(0.5))
 {
     public override string Name => "reptile";
 

@@ -12,7 +12,7 @@ namespace FedActors.Core.Strategies;
 /// so c_i is still a mean of gradients.
 /// </remarks>
 /// <param name="settings">The strategy's settings. Only the server's learning rate is read.</param>
-public sealed class Scaffold(IStrategySettings settings) : Strategy
+internal sealed class Scaffold(IStrategySettings settings) : Strategy
 {
     private const int Control = 1;
     private readonly double _serverRate = settings.ServerRate(1);

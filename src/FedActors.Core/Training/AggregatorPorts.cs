@@ -1,7 +1,7 @@
 namespace FedActors.Core.Execution;
 
 /// <summary>The external services that the aggregator of a training run uses.</summary>
-public sealed record AggregatorPorts : RoundPorts
+internal sealed record AggregatorPorts : RoundPorts
 {
     /// <summary>The store of global models, keyed by digest.</summary>
     public required IModelStore Models { get; init; }

@@ -4,7 +4,7 @@ namespace FedActors.Core.Rounds;
 /// The options of a training run: the kernel's options plus those for training, privacy and regions. The overridden members
 /// connect these features to the kernel's extension points.
 /// </summary>
-public sealed record RunOptions : RoundOptions, IScheduleFactory
+internal sealed record RunOptions : RoundOptions, IScheduleFactory
 {
     /// <summary>How long the run may wait for sites or people without progress; null for no limit.</summary>
     internal TimeSpan? WaitMax { get; init; }

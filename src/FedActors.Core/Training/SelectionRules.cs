@@ -1,7 +1,7 @@
 namespace FedActors.Core.Selection;
 
 /// <summary>Checks that the selection method is compatible with the other settings of a training run.</summary>
-public static class SelectionRules
+internal static class SelectionRules
 {
     /// <summary>
     /// If the run cannot use this selection method, returns the name of the setting to change and an error message; otherwise

@@ -2,7 +2,7 @@ namespace FedActors.Core.Rounds;
 
 /// <summary>The hardware and trainer that a run's tasks require of a node.</summary>
 /// <param name="Parameters">The number of model parameters.</param>
-public sealed record TaskDemand(string Trainer, long Parameters)
+internal sealed record TaskDemand(string Trainer, long Parameters)
 {
     // The minimum number of model copies in memory: the received model, the update, a gradient and the trainer's working copy.
     private const int CopiesMin = 4;

@@ -3,7 +3,7 @@ namespace FedActors.Core.Rounds;
 /// <summary>
 /// Options for giving slow sites less work, so that they deliver a partial update on time instead of a full one late.
 /// </summary>
-public sealed record TaskSizingOptions
+internal sealed record TaskSizingOptions
 {
     /// <summary>Whether tasks are sized. If false, all sites get the same task.</summary>
     public bool Enabled { get; init; }

@@ -8,7 +8,7 @@ public sealed class ModelSumRefusalTests
 {
     private static readonly FixedPointScale Scale = FixedPointScale.For(2, 1000, 100_000);
 
-    public static TheoryData<float, FoldResult> BadValues => new()
+    public static IEnumerable<ITheoryDataRow> BadValues => new TheoryData<float, FoldResult>
     {
         { float.NaN, FoldResult.ValueNotFinite },
         { float.PositiveInfinity, FoldResult.ValueNotFinite },
@@ -19,7 +19,7 @@ public sealed class ModelSumRefusalTests
 
     [Theory]
     [MemberData(nameof(BadValues))]
-    public void Bad_value_at_any_place_leaves_every_bit_as_it_was(float bad, FoldResult verdict)
+    internal void Bad_value_at_any_place_leaves_every_bit_as_it_was(float bad, FoldResult verdict)
     {
         (ModelSum sum, float[] update) = Prepared(5000);
         long[] before = sum.Ring.ToArray();
@@ -70,7 +70,7 @@ public sealed class ModelSumRefusalTests
     [InlineData(10, long.MinValue, FoldResult.WeightNotPositive)]
     [InlineData(10, 1001, FoldResult.WeightAboveMax)]
     [InlineData(10, long.MaxValue, FoldResult.WeightAboveMax)]
-    public void Wrong_length_or_weight_is_refused_with_the_reason(int length, long weight, FoldResult verdict)
+    internal void Wrong_length_or_weight_is_refused_with_the_reason(int length, long weight, FoldResult verdict)
     {
         (ModelSum sum, _) = Prepared(10);
         long[] before = sum.Ring.ToArray();

@@ -13,11 +13,11 @@ namespace FedActors.Core.Tests.Clients;
 /// </summary>
 public abstract class ClientMachineCase
 {
-    protected static readonly ModelVector Model = new(ModelShape.Flat(2));
-    protected static readonly LocalUpdate.Ready Update = new([1, 2], Samples.Note("update", 100));
+    private protected static readonly ModelVector Model = new(ModelShape.Flat(2));
+    private protected static readonly LocalUpdate.Ready Update = new([1, 2], Samples.Note("update", 100));
 
     private readonly List<ClientEffect> _effects = [];
-    protected ClientMachine Machine { get; } = new(new ClientId(4), 100, new ClientOptions
+    private protected ClientMachine Machine { get; } = new(new ClientId(4), 100, new ClientOptions
     {
         HeartbeatInterval = TimeSpan.FromSeconds(5),
         RetryDelay = TimeSpan.FromSeconds(2),
@@ -25,7 +25,7 @@ public abstract class ClientMachineCase
         RetriesMax = 4,
     });
 
-    protected void InPhase(ClientPhase phase)
+    private protected void InPhase(ClientPhase phase)
     {
         Task(1);
         if (phase >= ClientPhase.Training) { Fetched(1); }
@@ -42,37 +42,37 @@ public abstract class ClientMachineCase
         Uploaded(round);
     }
 
-    protected static TaskKey KeyOf(int round, int attempt = 1, int slot = 0) => new(new RoundNumber(round), attempt, slot);
+    private protected static TaskKey KeyOf(int round, int attempt = 1, int slot = 0) => new(new RoundNumber(round), attempt, slot);
 
-    protected static ClientMessage.TrainTask TaskOf(int round, int attempt = 1, int slot = 0) =>
+    private protected static ClientMessage.TrainTask TaskOf(int round, int attempt = 1, int slot = 0) =>
         new(KeyOf(round, attempt, slot), Samples.Digest("model"), 7, new LocalTraining(), TimeSpan.FromSeconds(60));
 
-    protected List<ClientEffect> Task(int round, int attempt = 1, int slot = 0) => Step(new ClientInput.FromAggregator(TaskOf(round, attempt, slot)));
+    private protected List<ClientEffect> Task(int round, int attempt = 1, int slot = 0) => Step(new ClientInput.FromAggregator(TaskOf(round, attempt, slot)));
 
-    protected List<ClientEffect> Fetched(int round, int attempt = 1) => Step(new ClientInput.Fetched(KeyOf(round, attempt), Samples.Digest("model"), Model));
+    private protected List<ClientEffect> Fetched(int round, int attempt = 1) => Step(new ClientInput.Fetched(KeyOf(round, attempt), Samples.Digest("model"), Model));
 
-    protected List<ClientEffect> Trained(int round, int attempt = 1) => Step(new ClientInput.Trained(KeyOf(round, attempt), Update));
+    private protected List<ClientEffect> Trained(int round, int attempt = 1) => Step(new ClientInput.Trained(KeyOf(round, attempt), Update));
 
-    protected List<ClientEffect> Uploaded(int round, int attempt = 1) => Step(new ClientInput.Uploaded(KeyOf(round, attempt)));
+    private protected List<ClientEffect> Uploaded(int round, int attempt = 1) => Step(new ClientInput.Uploaded(KeyOf(round, attempt)));
 
-    protected List<ClientEffect> Answer(int round, UpdateAnswer outcome, int attempt = 1) =>
+    private protected List<ClientEffect> Answer(int round, UpdateAnswer outcome, int attempt = 1) =>
         Step(new ClientInput.FromAggregator(new ClientMessage.Answer(KeyOf(round, attempt), outcome)));
 
     protected void Committed(int round, params string[] lines) =>
         Expect(Step(new ClientInput.FromAggregator(new ClientMessage.RoundCommitted(new RoundNumber(round)))), lines);
 
-    protected List<ClientEffect> RetryDue() => Step(new ClientInput.TimerDue(ClientTimer.Retry));
+    private protected List<ClientEffect> RetryDue() => Step(new ClientInput.TimerDue(ClientTimer.Retry));
 
-    protected List<ClientEffect> Step(ClientInput input)
+    private protected List<ClientEffect> Step(ClientInput input)
     {
         _effects.Clear();
         Machine.Step(input, _effects);
         return _effects;
     }
 
-    protected static void Expect(List<ClientEffect> effects, params string[] lines) => Transcript.Check(lines, effects.Select(Line));
+    private protected static void Expect(List<ClientEffect> effects, params string[] lines) => Transcript.Check(lines, effects.Select(Line));
 
-    protected static string[] Lines(List<ClientEffect> effects) => [.. effects.Select(Line)];
+    private protected static string[] Lines(List<ClientEffect> effects) => [.. effects.Select(Line)];
 
     private static string Line(ClientEffect effect) => effect switch
     {

@@ -179,7 +179,7 @@ public sealed class ClientMachineTests : ClientMachineCase
     [InlineData(ClientPhase.Training, true)]
     [InlineData(ClientPhase.Uploading, true)]
     [InlineData(ClientPhase.Offering, false)]
-    public void Cancel_ends_the_task_in_every_phase(ClientPhase phase, bool works)
+    internal void Cancel_ends_the_task_in_every_phase(ClientPhase phase, bool works)
     {
         InPhase(phase);
         string[] end = ["no timer Retry", "ended 1.1.0 -"];

@@ -23,7 +23,7 @@ public sealed class ClientSessionTests : ClientMachineCase
     [Theory]
     [InlineData(ClientPhase.Fetching, "fetch")]
     [InlineData(ClientPhase.Uploading, "upload")]
-    public void New_session_starts_the_transfer_again(ClientPhase phase, string step)
+    internal void New_session_starts_the_transfer_again(ClientPhase phase, string step)
     {
         InPhase(phase);
         Expect(
@@ -104,7 +104,7 @@ public sealed class ClientSessionTests : ClientMachineCase
     [InlineData(UpdateAnswer.RefusedLate, "its round had closed")]
     [InlineData(UpdateAnswer.RefusedSecond, "another update for the same task was already counted")]
     [InlineData(UpdateAnswer.RefusedUnknownTask, "the aggregator no longer expects this update")]
-    public void Refusal_without_a_reason_is_told_in_words(UpdateAnswer answer, string words)
+    internal void Refusal_without_a_reason_is_told_in_words(UpdateAnswer answer, string words)
     {
         Step(new ClientInput.FromAggregator(TaskOf(1)));
         Assert.Equal(words, Assert.Single(Answer(1, answer).OfType<ClientEffect.TaskEnded>()).Detail);

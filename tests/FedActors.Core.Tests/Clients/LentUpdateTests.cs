@@ -80,7 +80,7 @@ public sealed class LentUpdateTests : ClientMachineCase
     [Theory]
     [InlineData(UpdateAnswer.CountedLate)]
     [InlineData(UpdateAnswer.RefusedLate)]
-    public void Update_that_a_new_task_has_overtaken_may_have_its_answer_still(UpdateAnswer answer)
+    internal void Update_that_a_new_task_has_overtaken_may_have_its_answer_still(UpdateAnswer answer)
     {
         Offering(2);
         Task(3);

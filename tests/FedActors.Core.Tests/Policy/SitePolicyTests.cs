@@ -82,7 +82,7 @@ public sealed class SitePolicyTests
     [InlineData(PrivacyUnit.Example, PrivacyUnit.Client, true)]
     [InlineData(PrivacyUnit.Client, PrivacyUnit.Example, false)]
     [InlineData(PrivacyUnit.Client, PrivacyUnit.Client, true)]
-    public void Hiding_a_centre_hides_its_examples_too_and_not_the_other_way_round(PrivacyUnit required, PrivacyUnit promised, bool allowed) => Assert.Equal(
+    internal void Hiding_a_centre_hides_its_examples_too_and_not_the_other_way_round(PrivacyUnit required, PrivacyUnit promised, bool allowed) => Assert.Equal(
         allowed ? null : "privacy-required",
         Rule(Open with { PrivacyRequired = required }, Task(terms => terms with { Privacy = promised == PrivacyUnit.None ? null : Private with { Unit = promised } })));
 

@@ -9,7 +9,7 @@ public sealed class CapabilitiesTests
 {
     private static readonly Capabilities Good = new(4, 1L << 33, ["managed"], [10, 0, 5], 1e7, 1e6);
 
-    public static TheoryData<string, Capabilities> Flaws => new()
+    public static IEnumerable<ITheoryDataRow> Flaws => new TheoryData<string, Capabilities>
     {
         { "cores", Good with { Cores = 0 } },
         { "cores", Good with { Cores = int.MaxValue } },
@@ -25,7 +25,7 @@ public sealed class CapabilitiesTests
 
     [Theory]
     [MemberData(nameof(Flaws))]
-    public void Claims_out_of_bounds_are_not_kept(string word, Capabilities claims)
+    internal void Claims_out_of_bounds_are_not_kept(string word, Capabilities claims)
     {
         Assert.Contains(word, claims.Validate());
         RunDriver run = new RunDriver().Start().Says(1, new AggregatorMessage.Hello(100, null, claims));

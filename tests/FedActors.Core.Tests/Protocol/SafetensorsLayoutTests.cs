@@ -67,7 +67,7 @@ public sealed class SafetensorsLayoutTests
     [InlineData("F64", 8, SafetensorsFault.TypeNotSupported)]
     [InlineData("BF16", 2, SafetensorsFault.TypeNotSupported)]
     [InlineData("I32", 4, SafetensorsFault.TypeNotSupported)]
-    public void Other_types_are_refused(string dtype, int size, SafetensorsFault fault)
+    internal void Other_types_are_refused(string dtype, int size, SafetensorsFault fault)
     {
         string header = "{\"weights\":{\"dtype\":\"" + dtype + "\",\"shape\":[2],\"data_offsets\":[0," + (2 * size) + "]}}";
         byte[] file = File(header, new byte[2 * size]);

@@ -104,7 +104,7 @@ public sealed class SafetensorsReaderTests
     [InlineData("""{"a":{"dtype":"F32","shape":[1],"data_offsets":[0,4]},"b":{"dtype":"F32","shape":[1],"data_offsets":[8,12]}}""", 12, SafetensorsFault.InvalidOffset)]
     [InlineData("""{"a":{"dtype":"F4","shape":[3],"data_offsets":[0,2]}}""", 2, SafetensorsFault.MisalignedSlice)]
     [InlineData("""{"a":{"dtype":"F32","shape":[18446744073709551615,18446744073709551615],"data_offsets":[0,4]}}""", 4, SafetensorsFault.ValidationOverflow)]
-    public void Malformed_header_is_refused_with_its_reason(string header, int dataLength, SafetensorsFault fault)
+    internal void Malformed_header_is_refused_with_its_reason(string header, int dataLength, SafetensorsFault fault)
     {
         byte[] file = File(header, new byte[dataLength]);
 
@@ -117,7 +117,7 @@ public sealed class SafetensorsReaderTests
     [InlineData("""{"a":{"dtype":"I64","shape":[1],"data_offsets":[0,8]}}""", 8, SafetensorsFault.TypeNotSupported, "'a' is I64")]
     [InlineData("""{"a":{"dtype":"F32","shape":[2,0],"data_offsets":[0,0]}}""", 0, SafetensorsFault.ShapeMismatch, "[2, 0]")]
     [InlineData("""{"":{"dtype":"F32","shape":[1],"data_offsets":[0,4]}}""", 4, SafetensorsFault.ShapeMismatch, "have a name")]
-    public void Sound_file_that_no_model_can_have_is_refused(string header, int dataLength, SafetensorsFault fault, string says)
+    internal void Sound_file_that_no_model_can_have_is_refused(string header, int dataLength, SafetensorsFault fault, string says)
     {
         byte[] file = File(header, new byte[dataLength]);
 

@@ -6,7 +6,7 @@ namespace FedActors.Core.Tests.Randomness;
 
 public sealed class SeededSecretsTests : SecretRandomnessContract
 {
-    protected override ISecretRandomness Randomness { get; } = new SeededSecrets(9, 1, 1);
+    private protected override ISecretRandomness Randomness { get; } = new SeededSecrets(9, 1, 1);
 
     [Fact]
     public void The_same_name_gives_the_same_bytes_and_another_gives_others()

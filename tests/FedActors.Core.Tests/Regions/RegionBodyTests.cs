@@ -33,7 +33,7 @@ public sealed class RegionBodyTests
     [InlineData(1, 5, FoldResult.TotalWeightOutOfRange, "its update declared weight")]
     [InlineData(2 + Dimension - Numbers - 1, long.MaxValue / 2, FoldResult.ValueOutOfRange, "1 invalid element")]
     [InlineData(2 + Dimension - 1, long.MinValue, FoldResult.NumberOutOfRange, "scalar 2 of 2")]
-    public void Region_cannot_claim_what_its_centres_cannot_reach(int place, long forged, FoldResult verdict, string word)
+    internal void Region_cannot_claim_what_its_centres_cannot_reach(int place, long forged, FoldResult verdict, string word)
     {
         ModelSum region = SumOf(0, 1), top = SumOf(1, 4);
         var before = top.Digest();

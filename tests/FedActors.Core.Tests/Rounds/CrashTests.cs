@@ -13,7 +13,7 @@ public sealed class CrashTests
     [Theory]
     [InlineData(LateUpdatePolicy.Refuse)]
     [InlineData(LateUpdatePolicy.Carry)]
-    public void Death_before_any_effect_leaves_every_round_committed_once_and_the_model_as_it_would_have_been(LateUpdatePolicy late)
+    internal void Death_before_any_effect_leaves_every_round_committed_once_and_the_model_as_it_would_have_been(LateUpdatePolicy late)
     {
         CrashWorld undisturbed = new CrashWorld(late, dieBefore: int.MaxValue).Run();
         Assert.Equal([1, 2, 3], undisturbed.Journal.Select(record => record.Round.Value));

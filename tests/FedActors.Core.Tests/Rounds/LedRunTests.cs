@@ -46,7 +46,7 @@ public sealed class LedRunTests
     [Theory]
     [InlineData(null, RunEndReason.RoundsDone)]
     [InlineData("KeyError", RunEndReason.Failed)]
-    public void The_server_ends_the_run(string? failure, RunEndReason expected)
+    internal void The_server_ends_the_run(string? failure, RunEndReason expected)
     {
         RunMachine machine = Start();
 

@@ -84,7 +84,7 @@ public sealed class MaskedRoundTests
     [Theory]
     [InlineData(true, RunEndReason.UnmaskingsSpent)]
     [InlineData(false, null)]
-    public void The_type_of_a_refusal_decides_and_a_damaged_offer_is_ignored(bool isSpent, RunEndReason? end)
+    internal void The_type_of_a_refusal_decides_and_a_damaged_offer_is_ignored(bool isSpent, RunEndReason? end)
     {
         RunDriver run = new RunDriver(Options with { Population = 4 }).Start().Joins(0, 1, 2, 3);
         foreach (int client in run.Cohort)

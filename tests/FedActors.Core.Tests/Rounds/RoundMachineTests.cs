@@ -238,7 +238,7 @@ public sealed class RoundMachineTests
     [InlineData(RoundPhase.Draining)]
     [InlineData(RoundPhase.Closing)]
     [InlineData(RoundPhase.Committing)]
-    public void Abandoned_round_ends_in_every_phase_and_is_not_called_a_failure(RoundPhase phase)
+    internal void Abandoned_round_ends_in_every_phase_and_is_not_called_a_failure(RoundPhase phase)
     {
         RoundDriver round = InPhase(phase).Step(new RoundInput.Abandon("stop")).ExpectPhase(RoundPhase.Failed);
         Assert.Equal("stop", round.Machine.FailureReason);
@@ -250,7 +250,7 @@ public sealed class RoundMachineTests
     [InlineData(RoundPhase.Committed)]
     [InlineData(RoundPhase.Failed)]
     [InlineData(RoundPhase.Fenced)]
-    public void Whatever_comes_after_the_end_is_ignored(RoundPhase phase)
+    internal void Whatever_comes_after_the_end_is_ignored(RoundPhase phase)
     {
         RoundDriver round = InPhase(phase);
         round.Step(new RoundInput.Abandon("stop")).Expect();
@@ -271,7 +271,7 @@ public sealed class RoundMachineTests
     [InlineData(RoundPhase.Collecting)]
     [InlineData(RoundPhase.Draining)]
     [InlineData(RoundPhase.Committing)]
-    public void Stray_failure_to_close_does_not_fail_a_round_that_is_not_closing(RoundPhase phase) =>
+    internal void Stray_failure_to_close_does_not_fail_a_round_that_is_not_closing(RoundPhase phase) =>
         InPhase(phase).Step(new RoundInput.CloseFailed("of an earlier attempt")).Expect().ExpectPhase(phase);
 
     [Fact]

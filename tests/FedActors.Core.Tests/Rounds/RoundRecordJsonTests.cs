@@ -9,7 +9,7 @@ public sealed class RoundRecordJsonTests
 {
     private static readonly string Golden = Path.Combine(AppContext.BaseDirectory, "Golden", "round-record.json");
 
-    public static TheoryData<string, Func<RoundRecord, RoundRecord>> Changes => new()
+    public static IEnumerable<ITheoryDataRow> Changes => new TheoryData<string, Func<RoundRecord, RoundRecord>>
     {
         { "run", r => r with { RunId = "other" } },
         { "round", r => r with { Round = new RoundNumber(9) } },
@@ -97,7 +97,7 @@ public sealed class RoundRecordJsonTests
 
     [Theory]
     [MemberData(nameof(Changes))]
-    public void Every_member_changes_the_hash_and_survives_the_journey(string member, Func<RoundRecord, RoundRecord> change)
+    internal void Every_member_changes_the_hash_and_survives_the_journey(string member, Func<RoundRecord, RoundRecord> change)
     {
         RoundRecord changed = change(Samples.Record());
         Assert.True(Samples.Record().Hash != changed.Hash, $"the hash does not depend on: {member}");

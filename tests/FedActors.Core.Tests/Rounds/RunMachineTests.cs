@@ -217,7 +217,7 @@ public sealed class RunMachineTests
     [Theory]
     [InlineData(CommitOutcome.Committed, RunEndReason.Stopped, 2)]
     [InlineData(CommitOutcome.Fenced, RunEndReason.SteppedDown, 1)]
-    public void Stop_request_while_a_record_is_being_stored_waits_for_what_becomes_of_it(CommitOutcome outcome, RunEndReason reason, int committed)
+    internal void Stop_request_while_a_record_is_being_stored_waits_for_what_becomes_of_it(CommitOutcome outcome, RunEndReason reason, int committed)
     {
         RunDriver run = new RunDriver().Start().Joins(1).Completes().Delivers(1).Closed().Step(new RunInput.StopRequested("enough"));
         Assert.Null(run.End);

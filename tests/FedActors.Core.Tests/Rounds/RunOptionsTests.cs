@@ -4,7 +4,7 @@ namespace FedActors.Core.Tests.Rounds;
 
 public sealed class RunOptionsTests
 {
-    public static TheoryData<string, string, Func<RunOptions, RunOptions>> Refused => new()
+    public static IEnumerable<ITheoryDataRow> Refused => new TheoryData<string, string, Func<RunOptions, RunOptions>>
     {
         { "run id is 0 characters", "1 to 200 characters", o => o with { RunId = "" } },
         { "run id is 201 characters", "1 to 200 characters", o => o with { RunId = new string('x', 201) } },
@@ -36,7 +36,7 @@ public sealed class RunOptionsTests
 
     [Theory]
     [MemberData(nameof(Refused))]
-    public void Setting_out_of_range_is_named_with_what_was_found_and_what_is_allowed(string found, string allowed, Func<RunOptions, RunOptions> change)
+    internal void Setting_out_of_range_is_named_with_what_was_found_and_what_is_allowed(string found, string allowed, Func<RunOptions, RunOptions> change)
     {
         string message = Assert.Throws<ArgumentException>(() => change(Samples.Options).Validated()).Message;
         Assert.StartsWith(found + "; allowed: ", message);

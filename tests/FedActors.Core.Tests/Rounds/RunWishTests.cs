@@ -41,7 +41,7 @@ public sealed class RunWishTests
     [InlineData(RunWish.Run, null, true)]
     [InlineData(RunWish.Pause, null, false)]
     [InlineData(RunWish.Stop, RunEndReason.Stopped, false)]
-    public void Wish_is_known_from_the_start(RunWish wish, RunEndReason? end, bool starts)
+    internal void Wish_is_known_from_the_start(RunWish wish, RunEndReason? end, bool starts)
     {
         RunDriver run = new RunDriver().Joins(1).Step(new RunInput.Start(new Epoch(1), Samples.Digest("initial"), null, null, wish));
         Assert.Equal((end, starts), (run.Machine.End?.Reason, run.Machine.Round is not null));

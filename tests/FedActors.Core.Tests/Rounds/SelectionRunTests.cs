@@ -23,7 +23,7 @@ public sealed class SelectionRunTests
     [InlineData(SelectionKind.PowerOfChoice)]
     [InlineData(SelectionKind.Oort)]
     [InlineData(SelectionKind.Fedcs)]
-    public void Aggregator_that_takes_over_asks_whom_the_one_before_would_have_asked(SelectionKind kind)
+    internal void Aggregator_that_takes_over_asks_whom_the_one_before_would_have_asked(SelectionKind kind)
     {
         RunOptions options = OptionsOf(kind);
         RunDriver run = Joined(new RunDriver(options).Start());

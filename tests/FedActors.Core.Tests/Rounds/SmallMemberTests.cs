@@ -77,7 +77,7 @@ public sealed class SmallMemberTests
     [Theory]
     [InlineData(4, null)]
     [InlineData(3, RunEndReason.Failed)]
-    public void A_run_without_a_quorum_that_can_train_waits_only_if_another_site_may_come(int sites, RunEndReason? end)
+    internal void A_run_without_a_quorum_that_can_train_waits_only_if_another_site_may_come(int sites, RunEndReason? end)
     {
         RunDriver run = new RunDriver(Samples.Options with { UploadsMin = 3, Population = sites }).Start().Joins(0, 1, 2);
 

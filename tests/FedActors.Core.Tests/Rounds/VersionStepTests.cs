@@ -30,7 +30,7 @@ public sealed class VersionStepTests
     [Theory]
     [InlineData("fedasync.constant", StalenessFunction.Constant)]
     [InlineData("fedasync.polynomial_a0.5", StalenessFunction.Polynomial)]
-    public void FedAsync_mixes_one_model_after_the_other_as_the_golden_case_does(string id, StalenessFunction function)
+    internal void FedAsync_mixes_one_model_after_the_other_as_the_golden_case_does(string id, StalenessFunction function)
     {
         JsonElement golden = GoldenCases.Versions(id), inputs = golden.GetProperty("inputs");
         var versions = new VersionOptions

@@ -31,7 +31,7 @@ public sealed class SecAggOptionsTests
     [InlineData(SecAggKind.SecaggPlus, NoiseKind.Skellam)]
     [InlineData(SecAggKind.SecaggPlus, NoiseKind.DiscreteGaussian)]
     [InlineData(SecAggKind.Paillier, NoiseKind.DiscreteGaussian)]
-    public void Noise_on_sum_and_count_together_is_what_the_run_promises(SecAggKind kind, NoiseKind noise)
+    internal void Noise_on_sum_and_count_together_is_what_the_run_promises(SecAggKind kind, NoiseKind noise)
     {
         var promised = new ClientPrivacy
         {

@@ -26,7 +26,7 @@ public sealed class SecAggRoundTests
     [InlineData(SecAggStage.Masking)]
     [InlineData(SecAggStage.Signing)]
     [InlineData(SecAggStage.Revealing)]
-    public void Sum_is_exact_with_drop_outs_at_any_stage(SecAggStage stage)
+    internal void Sum_is_exact_with_drop_outs_at_any_stage(SecAggStage stage)
     {
         foreach ((int cohort, int degree, int threshold, int[] lost) in ((int, int, int, int[])[])[
             (5, 4, 3, [2]), (10, 9, 5, [0, 4, 9]), (20, 9, 4, [1, 2, 3, 19])])

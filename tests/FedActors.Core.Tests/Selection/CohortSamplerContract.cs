@@ -10,19 +10,19 @@ public abstract class CohortSamplerContract
 {
     protected static readonly int[] Available = [.. Enumerable.Range(0, 20).Select(i => (i * 7) + 3)];
 
-    protected abstract ICohortSampler Create();
+    private protected abstract ICohortSampler Create();
 
     /// <summary>False if the sampler's cohorts vary in size.</summary>
     protected virtual bool IsSizeFixed => true;
 
-    protected static CohortDraw Draw(int round = 1, int attempt = 1, ParticipationBook? known = null) =>
+    private protected static CohortDraw Draw(int round = 1, int attempt = 1, ParticipationBook? known = null) =>
         new(42, new RoundNumber(round), attempt) { Known = known ?? new ParticipationBook() };
 
     /// <summary>
     /// Returns a history in which the ith available client reported a loss of i and took i seconds. The last five were never
     /// selected.
     /// </summary>
-    protected static ParticipationBook Told(int rounds = 1)
+    private protected static ParticipationBook Told(int rounds = 1)
     {
         var book = new ParticipationBook();
         for (int round = 1; round <= rounds; round++)

@@ -5,7 +5,7 @@ namespace FedActors.Core.Tests.Selection;
 
 public sealed class FedcsSamplerTests : CohortSamplerContract
 {
-    protected override ICohortSampler Create() => new FedcsSampler(2);
+    private protected override ICohortSampler Create() => new FedcsSampler(2);
 
     [Fact]
     public void A_selection_that_learns_from_rounds_fails_where_the_run_forgets_them() =>

@@ -6,7 +6,7 @@ public sealed class OortSamplerTests : CohortSamplerContract
 {
     private static readonly OortOptions Greedy = new() { Exploration = 0, ExplorationMin = 0, InTime = 1 };
 
-    protected override ICohortSampler Create() => new OortSampler(new OortOptions());
+    private protected override ICohortSampler Create() => new OortSampler(new OortOptions());
 
     [Fact]
     public void First_rounds_go_to_centres_that_nobody_knows()

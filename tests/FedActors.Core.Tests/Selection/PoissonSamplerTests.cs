@@ -5,7 +5,7 @@ namespace FedActors.Core.Tests.Selection;
 
 public sealed class PoissonSamplerTests : CohortSamplerContract
 {
-    protected override ICohortSampler Create() => new PoissonSampler();
+    private protected override ICohortSampler Create() => new PoissonSampler();
 
     protected override bool IsSizeFixed => false;
 

@@ -4,7 +4,7 @@ namespace FedActors.Core.Tests.Selection;
 
 public sealed class PowerOfChoiceSamplerTests : CohortSamplerContract
 {
-    protected override ICohortSampler Create() => new PowerOfChoiceSampler(2);
+    private protected override ICohortSampler Create() => new PowerOfChoiceSampler(2);
 
     [Fact]
     public void Of_all_candidates_those_are_asked_that_nobody_knows_and_then_those_with_the_greatest_losses()

@@ -4,7 +4,7 @@ namespace FedActors.Core.Tests.Selection;
 
 public sealed class UniformSamplerTests : CohortSamplerContract
 {
-    protected override ICohortSampler Create() => new UniformSampler();
+    private protected override ICohortSampler Create() => new UniformSampler();
 
     [Fact]
     public void Every_client_is_drawn_about_equally_often_whatever_is_known_of_it()

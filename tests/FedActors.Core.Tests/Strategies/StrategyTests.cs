@@ -141,7 +141,7 @@ public sealed class StrategyTests
     [InlineData(ScheduleKind.Exponential, 1, 0.1, 0.01)]
     [InlineData(ScheduleKind.Linear, 1, 0.1, 0.1)]
     [InlineData(ScheduleKind.Cosine, 1, 0.1, 0.1)]
-    public void Rates_fall_as_scheduled(ScheduleKind kind, double first, double after, double later)
+    internal void Rates_fall_as_scheduled(ScheduleKind kind, double first, double after, double later)
     {
         var schedule = new LearningRateSchedule(kind, Rounds: 10, Factor: 0.1, WarmUp: 0);
         Assert.Equal([first, after, later], new[] { 1, 11, 21 }.Select(round => Math.Round(schedule.At(round), 12)));

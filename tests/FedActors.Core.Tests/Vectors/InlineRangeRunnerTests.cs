@@ -5,7 +5,7 @@ namespace FedActors.Core.Tests.Vectors;
 
 public sealed class InlineRangeRunnerTests : RangeRunnerContract
 {
-    protected override IRangeRunner Runner => InlineRangeRunner.Instance;
+    private protected override IRangeRunner Runner => InlineRangeRunner.Instance;
 
     [Fact]
     public void Parts_run_in_order_on_the_caller()

@@ -5,7 +5,7 @@ namespace FedActors.Core.Tests.Vectors;
 
 public sealed class PoolRangeRunnerTests : RangeRunnerContract
 {
-    protected override IRangeRunner Runner { get; } = new PoolRangeRunner(4);
+    private protected override IRangeRunner Runner { get; } = new PoolRangeRunner(4);
 
     [Fact]
     public void Several_callers_share_a_runner()

@@ -5,7 +5,7 @@ namespace FedActors.Core.Tests.Vectors;
 /// <summary>Contract tests for every range runner.</summary>
 public abstract class RangeRunnerContract
 {
-    protected abstract IRangeRunner Runner { get; }
+    private protected abstract IRangeRunner Runner { get; }
 
     [Theory]
     [InlineData(0)]

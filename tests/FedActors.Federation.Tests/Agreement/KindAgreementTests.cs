@@ -27,7 +27,7 @@ public sealed class KindAgreementTests : IDisposable
     [InlineData("0 1 2 3|0 1 2 many", ColumnKind.Category)]
     [InlineData("40年 50年 70年|70年|50年 70年", ColumnKind.Number)]
     [InlineData("0 1|no yes", ColumnKind.YesNo)]
-    public void Sites_agree_on_the_narrowest_kind_that_fits_all_in_any_order(string values, ColumnKind expected)
+    internal void Sites_agree_on_the_narrowest_kind_that_fits_all_in_any_order(string values, ColumnKind expected)
     {
         foreach (int seed in Enumerable.Range(1, 4))
         {

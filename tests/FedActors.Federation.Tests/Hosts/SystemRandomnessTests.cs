@@ -6,5 +6,5 @@ namespace FedActors.Federation.Tests.Hosts;
 
 public sealed class SystemRandomnessTests : SecretRandomnessContract
 {
-    protected override ISecretRandomness Randomness { get; } = new SystemRandomness();
+    private protected override ISecretRandomness Randomness { get; } = new SystemRandomness();
 }

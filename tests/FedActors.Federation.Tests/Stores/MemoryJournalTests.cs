@@ -19,9 +19,9 @@ public sealed class MemoryJournalTests : RoundJournalContract
         Assert.Empty(_journal.Read("another"));
     }
 
-    protected override IRoundJournal JournalOf(SeedIncarnation seed) => _journal;
+    private protected override IRoundJournal JournalOf(SeedIncarnation seed) => _journal;
 
-    protected override IPrivacyLedgerStore LedgerOf(SeedIncarnation seed) => _journal.Ledger;
+    private protected override IPrivacyLedgerStore LedgerOf(SeedIncarnation seed) => _journal.Ledger;
 
-    protected override Epoch Lead(SeedIncarnation seed) => _journal.TakeLease(Records.Run);
+    private protected override Epoch Lead(SeedIncarnation seed) => _journal.TakeLease(Records.Run);
 }

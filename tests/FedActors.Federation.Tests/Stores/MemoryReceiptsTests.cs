@@ -6,5 +6,5 @@ namespace FedActors.Federation.Tests.Stores;
 
 public sealed class MemoryReceiptsTests : ReceiptStoreContract
 {
-    protected override IReceiptStore Receipts { get; } = new MemoryJournal().Receipts;
+    private protected override IReceiptStore Receipts { get; } = new MemoryJournal().Receipts;
 }

@@ -22,7 +22,7 @@ public sealed class ModelSpecTests
     [InlineData(Initialisation.PyTorch, 0.1, true)]
     [InlineData(Initialisation.GlorotUniform, 0.2, false)]
     [InlineData(Initialisation.HeUniform, 0.24494897, false)]
-    public void Weights_start_uniform_within_the_published_bound(Initialisation initialisation, double bound, bool hasBias)
+    internal void Weights_start_uniform_within_the_published_bound(Initialisation initialisation, double bound, bool hasBias)
     {
         ModelVector model = ModelSpec.Mlp([100, 50, 2], Activation.Relu, Loss.CrossEntropy, initialisation).Initialise(3);
         float[] weights = model[model.Shape.Tensors[0]].ToArray(), biases = model[model.Shape.Tensors[1]].ToArray();

@@ -13,7 +13,7 @@ public sealed class OnnxExportTests
 {
     private const int Rows = 300;
 
-    public static TheoryData<string, Activation, Normalisation> Kinds
+    public static IEnumerable<ITheoryDataRow> Kinds
     {
         get
         {
@@ -37,7 +37,7 @@ public sealed class OnnxExportTests
 
     [Theory]
     [MemberData(nameof(Kinds))]
-    public void The_file_gives_the_numbers_of_the_model_for_every_kind(string kind, Activation activation, Normalisation normalisation)
+    internal void The_file_gives_the_numbers_of_the_model_for_every_kind(string kind, Activation activation, Normalisation normalisation)
     {
         const int Features = 7;
         ModelSpec spec = kind switch

@@ -7,7 +7,7 @@ namespace FedActors.Learning.Tests.Partitions;
 
 public sealed class ContinuousPartitionerTests : PartitionerContract
 {
-    protected override IPartitioner Create() => new Numbered(new ContinuousPartitioner(0.7));
+    private protected override IPartitioner Create() => new Numbered(new ContinuousPartitioner(0.7));
 
     [Fact]
     public void Complete_correlation_leaves_no_overlap()

@@ -6,7 +6,7 @@ namespace FedActors.Learning.Tests.Partitions;
 
 public sealed class DirichletPartitionerTests : PartitionerContract
 {
-    protected override IPartitioner Create() => new DirichletPartitioner(alpha: 1, examplesMin: 1);
+    private protected override IPartitioner Create() => new DirichletPartitioner(alpha: 1, examplesMin: 1);
 
     [Theory]
     [InlineData(0.1)]

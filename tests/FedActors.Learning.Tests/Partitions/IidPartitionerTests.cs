@@ -5,7 +5,7 @@ namespace FedActors.Learning.Tests.Partitions;
 
 public sealed class IidPartitionerTests : PartitionerContract
 {
-    protected override IPartitioner Create() => new IidPartitioner();
+    private protected override IPartitioner Create() => new IidPartitioner();
 
     [Fact]
     public void Sizes_differ_by_at_most_one()

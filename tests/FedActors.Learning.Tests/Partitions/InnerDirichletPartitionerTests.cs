@@ -5,7 +5,7 @@ namespace FedActors.Learning.Tests.Partitions;
 
 public sealed class InnerDirichletPartitionerTests : PartitionerContract
 {
-    protected override IPartitioner Create() => new InnerDirichletPartitioner(0.5);
+    private protected override IPartitioner Create() => new InnerDirichletPartitioner(0.5);
 
     [Theory]
     [InlineData(1e-5)]

@@ -6,7 +6,7 @@ namespace FedActors.Learning.Tests.Partitions;
 
 public sealed class NaturalKeyPartitionerTests : PartitionerContract
 {
-    protected override IPartitioner Create() => new NaturalKeyPartitioner();
+    private protected override IPartitioner Create() => new NaturalKeyPartitioner();
 
     protected override bool IsSeeded => false;
 

@@ -9,12 +9,12 @@ public abstract class PartitionerContract
 {
     protected const int Classes = 10;
 
-    protected abstract IPartitioner Create();
+    private protected abstract IPartitioner Create();
 
     /// <summary>False if the partition does not depend on the random seed.</summary>
     protected virtual bool IsSeeded => true;
 
-    protected static PartitionInput Sample(int examples, ulong seed = 1)
+    private protected static PartitionInput Sample(int examples, ulong seed = 1)
     {
         var random = new SeededRandom(seed, 0, 0, RandomPurpose.World);
         int[] labels = [.. Enumerable.Range(0, examples).Select(_ => random.NextInt(Classes))];

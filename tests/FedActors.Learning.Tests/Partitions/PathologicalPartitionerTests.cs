@@ -6,9 +6,9 @@ namespace FedActors.Learning.Tests.Partitions;
 
 public sealed class PathologicalPartitionerTests : PartitionerContract
 {
-    protected override IPartitioner Create() => new PathologicalPartitioner(Classes);
+    private protected override IPartitioner Create() => new PathologicalPartitioner(Classes);
 
-    public static TheoryData<ClassAssignment, int, int, int> Shapes => new()
+    public static IEnumerable<ITheoryDataRow> Shapes => new TheoryData<ClassAssignment, int, int, int>
     {
         // Sites, classes per site, classes. These are the Flower Datasets test cases that cover all classes, and larger cases.
         { ClassAssignment.Random, 3, 1, 3 },
@@ -24,7 +24,7 @@ public sealed class PathologicalPartitionerTests : PartitionerContract
 
     [Theory]
     [MemberData(nameof(Shapes))]
-    public void Every_centre_has_exactly_so_many_classes_and_every_class_a_centre(ClassAssignment assignment, int centres, int perCentre, int classes)
+    internal void Every_centre_has_exactly_so_many_classes_and_every_class_a_centre(ClassAssignment assignment, int centres, int perCentre, int classes)
     {
         int[] labels = [.. Enumerable.Range(0, 1200).Select(i => i % classes)];
         for (ulong seed = 0; seed < 20; seed++)
@@ -56,7 +56,7 @@ public sealed class PathologicalPartitionerTests : PartitionerContract
     [InlineData(ClassAssignment.Random, 4, 2, "4 sites with 2 classes each cover only 8 of the 10 classes")]
     [InlineData(ClassAssignment.Deterministic, 4, 6, "4 sites with 6 classes each cover only 9 of the 10 classes")]
     [InlineData(ClassAssignment.Random, 4, 11, "11 classes per site were requested, but the data set has only 10")]
-    public void Numbers_that_leave_classes_out_are_refused(ClassAssignment assignment, int centres, int perCentre, string words) =>
+    internal void Numbers_that_leave_classes_out_are_refused(ClassAssignment assignment, int centres, int perCentre, string words) =>
         Assert.Contains(words, Assert.Throws<MalformedInputException>(() => new PathologicalPartitioner(perCentre, assignment).Partition(Sample(1000), centres, 1)).Message);
 
     [Fact]

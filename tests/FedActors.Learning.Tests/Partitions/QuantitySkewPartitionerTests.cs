@@ -5,7 +5,7 @@ namespace FedActors.Learning.Tests.Partitions;
 
 public sealed class QuantitySkewPartitionerTests : PartitionerContract
 {
-    protected override IPartitioner Create() => QuantitySkewPartitioner.LogNormal(1.5);
+    private protected override IPartitioner Create() => QuantitySkewPartitioner.LogNormal(1.5);
 
     public static TheoryData<double> Strengths => [0, 0.5, 1, 2];
 

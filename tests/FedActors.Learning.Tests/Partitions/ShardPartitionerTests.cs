@@ -6,7 +6,7 @@ namespace FedActors.Learning.Tests.Partitions;
 
 public sealed class ShardPartitionerTests : PartitionerContract
 {
-    protected override IPartitioner Create() => new ShardPartitioner(shardsPerCentre: 1);
+    private protected override IPartitioner Create() => new ShardPartitioner(shardsPerCentre: 1);
 
     [Fact]
     public void Two_shards_of_300_digits_show_a_centre_at_most_two_digits_where_the_classes_are_even()

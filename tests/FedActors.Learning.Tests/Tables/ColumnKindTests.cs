@@ -44,7 +44,7 @@ public sealed class ColumnKindTests : IDisposable
     [InlineData("20240103,20240110,20240141,20240211,20240305", ColumnKind.Number)]
     [InlineData("EUR 12.50,EUR 7.20,EUR 9.99,EUR 7.20", ColumnKind.Number)]
     [InlineData("ward 12,ward 7,ward 9,ward 7", ColumnKind.Category)]
-    public void Kinds_are_decided_from_all_rows(string cells, ColumnKind kind) => Assert.Equal(kind, Profile(cells, new TableOptions()).Kind);
+    internal void Kinds_are_decided_from_all_rows(string cells, ColumnKind kind) => Assert.Equal(kind, Profile(cells, new TableOptions()).Kind);
 
     [Theory]
     [InlineData("02139,94110,94110,02139,10001,10001", ColumnKind.Category, null)]
@@ -54,7 +54,7 @@ public sealed class ColumnKindTests : IDisposable
     [InlineData("01,12,07,01,12,07", ColumnKind.Number, null)]
     [InlineData("0.5,1.5,0.7,1.9,0.4,1.1", ColumnKind.Number, null)]
     [InlineData("007,12,7,007,12,7", ColumnKind.Number, null)]
-    public void Numbers_of_one_length_of_which_some_begin_with_0_are_codes(string cells, ColumnKind kind, string? reason)
+    internal void Numbers_of_one_length_of_which_some_begin_with_0_are_codes(string cells, ColumnKind kind, string? reason)
     {
         TableProfile profile = Open(cells, new TableOptions()).Profile;
 
@@ -251,7 +251,7 @@ public sealed class ColumnKindTests : IDisposable
     [InlineData("\"(3,4)\",\"(1,2)\",\"3,4\",\"(1,2)\"", ColumnKind.Number)]
     [InlineData("\"(3,40)\",\"(1.002,50)\",\"(3,40)\",\"(1,20)\"", ColumnKind.Number)]
     [InlineData("(3),(1),(3),(2)", ColumnKind.Number)]
-    public void Pairs_in_brackets_are_no_negative_numbers(string cells, ColumnKind kind) => Assert.Equal(kind, Profile(cells, new TableOptions()).Kind);
+    internal void Pairs_in_brackets_are_no_negative_numbers(string cells, ColumnKind kind) => Assert.Equal(kind, Profile(cells, new TableOptions()).Kind);
 
     [Theory]
     [InlineData("(-5),1,2,3.5,(+2),4")]

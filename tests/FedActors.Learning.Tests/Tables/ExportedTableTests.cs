@@ -86,7 +86,7 @@ public sealed class ExportedTableTests : IDisposable
     [InlineData(ColumnKind.Date, 19_700, 200, "19754 19800", null)]
     [InlineData(ColumnKind.Date, -3000, 5000, "1961 1975", null)]
     [InlineData(ColumnKind.Number, 60, 10, "2024-02-01 2024-02-03", null)]
-    public void Date_serials_of_Excel_are_read_only_if_they_fit_the_schema(ColumnKind kind, double mean, double deviation, string cells, float[]? expected)
+    internal void Date_serials_of_Excel_are_read_only_if_they_fit_the_schema(ColumnKind kind, double mean, double deviation, string cells, float[]? expected)
     {
         var schema = new Schema { Columns = [new SchemaColumn("at", kind) { Mean = mean, Deviation = deviation }], Label = new SchemaLabel("y") };
         Table table = Open("at,z\n" + string.Concat(cells.Split(' ').Select(cell => $"{cell},1\n")));

@@ -6,7 +6,7 @@ namespace FedActors.Learning.Tests.Training;
 
 public sealed class GradientTests
 {
-    public static TheoryData<int[], Activation, Loss> Models()
+    public static IEnumerable<ITheoryDataRow> Models()
     {
         var models = new TheoryData<int[], Activation, Loss>
         {
@@ -28,7 +28,7 @@ public sealed class GradientTests
 
     [Theory]
     [MemberData(nameof(Models))]
-    public void Gradient_equals_central_differences_in_doubles(int[] sizes, Activation activation, Loss loss)
+    internal void Gradient_equals_central_differences_in_doubles(int[] sizes, Activation activation, Loss loss)
     {
         ModelSpec spec = ModelSpec.Mlp(sizes, activation, loss);
         ExampleSet examples = TrainingFixtures.ExamplesFor(spec, 11);

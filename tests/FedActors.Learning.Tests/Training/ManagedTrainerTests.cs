@@ -92,7 +92,7 @@ public sealed class ManagedTrainerTests
     [InlineData(LocalOptimizer.Sgd, Activation.Relu, 0)]
     [InlineData(LocalOptimizer.Sgd, Activation.Tanh, 0.5)]
     [InlineData(LocalOptimizer.Adam, Activation.Sigmoid, 0)]
-    public void What_others_left_in_rented_memory_changes_nothing(LocalOptimizer optimizer, Activation activation, double momentum)
+    internal void What_others_left_in_rented_memory_changes_nothing(LocalOptimizer optimizer, Activation activation, double momentum)
     {
         ModelSpec spec = ModelSpec.Mlp([6, 9, 21, 3], activation, Loss.CrossEntropy);
         ExampleSet examples = TrainingFixtures.ExamplesFor(spec, 23);

@@ -18,7 +18,7 @@ public sealed class NormalisationTests
     [InlineData(Normalisation.Layer, Activation.Sigmoid)]
     [InlineData(Normalisation.Group, Activation.Tanh, 3)]
     [InlineData(Normalisation.Group, Activation.Relu, 3)]
-    public void Gradient_equals_central_differences_in_doubles(Normalisation normalisation, Activation activation, int groups = 1)
+    internal void Gradient_equals_central_differences_in_doubles(Normalisation normalisation, Activation activation, int groups = 1)
     {
         ModelSpec spec = ModelSpec.Mlp(groups == 1 ? [6, 9, 17, 4] : [6, 9, 21, 4], activation, Loss.CrossEntropy, normalisation: normalisation, groups: groups);
         ExampleSet examples = TrainingFixtures.ExamplesFor(spec, 11);

@@ -91,7 +91,7 @@ public sealed class AdminEndpointTests
     [InlineData(ScoreDetail.Exact, "scores")]
     [InlineData(ScoreDetail.Merged, "scores")]
     [InlineData(ScoreDetail.Histograms, "histograms")]
-    public void Scores_without_a_confusion_matrix_travel_under_a_key_that_earlier_seeds_skip(ScoreDetail detail, string key)
+    internal void Scores_without_a_confusion_matrix_travel_under_a_key_that_earlier_seeds_skip(ScoreDetail detail, string key)
     {
         var report = new CentreReport(3, 0.5) { Rows = 40, Scores = new PackedScores(2, 0, "AQID") { Detail = detail } };
         JsonElement json = JsonSerializer.SerializeToElement(report, AdminJson.Default.CentreReport);

@@ -14,7 +14,7 @@ public sealed class MaskedCohortTests
     [InlineData(SecAggKind.SecaggPlus, 1000)]
     [InlineData(SecAggKind.SecaggPlus, WireLimits.MaskedCohortMax)]
     [InlineData(SecAggKind.Secagg, WireLimits.NeighboursMax + 1)]
-    public void What_fits_is_taken(SecAggKind kind, int cohort)
+    internal void What_fits_is_taken(SecAggKind kind, int cohort)
     {
         MaskedCohort.Require(Run(kind, cohort));
         Assert.InRange(Run(kind, cohort).Encryption!.GraphOf(cohort).Degree, 2, WireLimits.NeighboursMax);

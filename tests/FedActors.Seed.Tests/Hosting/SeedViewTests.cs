@@ -131,7 +131,7 @@ public sealed class SeedViewTests : IDisposable
     [InlineData(RunEndReason.TargetReached, "change run.target-accuracy")]
     [InlineData(RunEndReason.TimeSpent, "raise run.time-budget")]
     [InlineData(RunEndReason.Stopped, "cannot be resumed; to start another run, change the name")]
-    public async Task A_run_that_is_over_is_refused_with_what_makes_it_go_on(RunEndReason reason, string expected)
+    internal async Task A_run_that_is_over_is_refused_with_what_makes_it_go_on(RunEndReason reason, string expected)
     {
         Open();
         End("trial", LifecycleState.Ended.Of(reason, "nobody came."));
@@ -151,7 +151,7 @@ public sealed class SeedViewTests : IDisposable
     [Theory]
     [InlineData(RunWish.Run)]
     [InlineData(RunWish.Pause)]
-    public async Task A_wish_that_comes_just_after_a_stop_is_not_answered_as_done(RunWish wish)
+    internal async Task A_wish_that_comes_just_after_a_stop_is_not_answered_as_done(RunWish wish)
     {
         Open();
         var view = new SeedView(

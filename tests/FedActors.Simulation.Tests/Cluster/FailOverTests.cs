@@ -190,5 +190,5 @@ public sealed class FailOverTests
     [InlineData(FaultKind.StoreClockJump, 1)]
     [InlineData(FaultKind.AggregatorCut, 0)]
     [InlineData(FaultKind.AggregatorCrashInCommit, 0)]
-    public void Whatever_else_strikes_the_model_is_that_of_the_undisturbed_run(FaultKind kind, int target) => Struck(kind, 12, target);
+    internal void Whatever_else_strikes_the_model_is_that_of_the_undisturbed_run(FaultKind kind, int target) => Struck(kind, 12, target);
 }

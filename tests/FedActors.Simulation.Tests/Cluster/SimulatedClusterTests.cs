@@ -102,7 +102,7 @@ public sealed class SimulatedClusterTests
     [InlineData(FaultKind.CentreCut)]
     [InlineData(FaultKind.CentreDeaf)]
     [InlineData(FaultKind.CentreMute)]
-    public void A_centre_that_cannot_be_talked_to_costs_no_run(FaultKind kind)
+    internal void A_centre_that_cannot_be_talked_to_costs_no_run(FaultKind kind)
     {
         (SimulatedCluster cluster, List<RunEvent> events) = TestWorld.Play(
             3, TestWorld.Options(3, 2, 15, TestWorld.At(1.2, kind, centre: 0, duration: 12)));

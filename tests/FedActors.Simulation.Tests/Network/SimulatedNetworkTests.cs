@@ -58,7 +58,7 @@ public sealed class SimulatedNetworkTests
     [Theory]
     [InlineData(LinkDirection.Up)]
     [InlineData(LinkDirection.Down)]
-    public void Without_reordering_each_link_and_direction_keeps_its_order(LinkDirection direction)
+    internal void Without_reordering_each_link_and_direction_keeps_its_order(LinkDirection direction)
     {
         SimulatedNetwork network = Open(new NetworkOptions { LatencySigma = 2, Loss = 0.1, Duplication = 0.1 });
         List<int> arrived = Send(network, 1, direction);

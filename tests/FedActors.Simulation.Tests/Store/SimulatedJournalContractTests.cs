@@ -15,9 +15,9 @@ public sealed class SimulatedJournalContractTests : SharedJournalContract
 
     public SimulatedJournalContractTests() => _journal = new SimulatedJournal(1, new JournalFaultOptions(), _lease, _ledger = new SimulatedLedger(_lease));
 
-    protected override IRoundJournal JournalOf(SeedIncarnation seed) => _journal.OpenedBy(seed == SomeSeeds.A ? 1 : 2, seed);
+    private protected override IRoundJournal JournalOf(SeedIncarnation seed) => _journal.OpenedBy(seed == SomeSeeds.A ? 1 : 2, seed);
 
-    protected override IPrivacyLedgerStore LedgerOf(SeedIncarnation seed) => _ledger.OpenedBy(seed);
+    private protected override IPrivacyLedgerStore LedgerOf(SeedIncarnation seed) => _ledger.OpenedBy(seed);
 
-    protected override Epoch Lead(SeedIncarnation seed) => _lease.Claim(SomeSeeds.Claim(seed, over: _lease.Epoch)).Epoch;
+    private protected override Epoch Lead(SeedIncarnation seed) => _lease.Claim(SomeSeeds.Claim(seed, over: _lease.Epoch)).Epoch;
 }

@@ -14,9 +14,9 @@ public sealed class SimulatedLeaseTests : LeaseStoreContract
 
     public SimulatedLeaseTests() => _lease = new SimulatedLease(() => _microseconds);
 
-    protected override ILeaseStore Lease => _lease;
+    private protected override ILeaseStore Lease => _lease;
 
-    protected override ILeaseStore Another() => _lease;
+    private protected override ILeaseStore Another() => _lease;
 
     protected override void Pass(TimeSpan time) => _microseconds += (long)time.TotalMicroseconds;
 

@@ -12,7 +12,7 @@ public sealed class BlobModelsTests : ModelStoreContract, IDisposable
 
     public BlobModelsTests() => Store = new BlobModels(new FileBlobs(_directory.Path), Shape, Kept);
 
-    protected override IModelStore Store { get; }
+    private protected override IModelStore Store { get; }
 
     public void Dispose() => _directory.Dispose();
 

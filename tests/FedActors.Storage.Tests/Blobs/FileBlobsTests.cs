@@ -14,7 +14,7 @@ public sealed class FileBlobsTests : BlobStoreContract, IDisposable
 
     public FileBlobsTests() => _blobs = new FileBlobs(_directory.Path);
 
-    protected override IBlobStore Blobs => _blobs;
+    private protected override IBlobStore Blobs => _blobs;
 
     public void Dispose() => _directory.Dispose();
 
@@ -68,7 +68,7 @@ public sealed class FileBlobsTests : BlobStoreContract, IDisposable
         Assert.Equal(Tried(), Tried());
     }
 
-    protected override IBlobStore Another() => new FileBlobs(_directory.Path);
+    private protected override IBlobStore Another() => new FileBlobs(_directory.Path);
 
     private Sha256Digest Store(byte[] bytes)
     {

@@ -11,7 +11,7 @@ public sealed class PostgresBlobsTests : BlobStoreContract, IDisposable
 {
     private readonly PostgresGround _ground = new();
 
-    protected override IBlobStore Blobs => _ground.First.Blobs;
+    private protected override IBlobStore Blobs => _ground.First.Blobs;
 
     public void Dispose() => _ground.Dispose();
 
@@ -127,5 +127,5 @@ public sealed class PostgresBlobsTests : BlobStoreContract, IDisposable
         Assert.EndsWith("another process is using this directory as its blob cache. Give each seed node its own directory.", error.Message);
     }
 
-    protected override IBlobStore Another() => _ground.Second.Blobs;
+    private protected override IBlobStore Another() => _ground.Second.Blobs;
 }

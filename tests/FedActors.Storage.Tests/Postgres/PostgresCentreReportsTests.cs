@@ -7,7 +7,7 @@ public sealed class PostgresCentreReportsTests : CentreReportsContract, IDisposa
 {
     private readonly PostgresGround _ground = new();
 
-    protected override ICentreReports Reports => _ground.First.Reports;
+    private protected override ICentreReports Reports => _ground.First.Reports;
 
     public void Dispose() => _ground.Dispose();
 }

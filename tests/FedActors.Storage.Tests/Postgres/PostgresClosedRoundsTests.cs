@@ -11,7 +11,7 @@ public sealed class PostgresClosedRoundsTests : ClosedRoundsContract, IDisposabl
 
     public void Dispose() => _ground.Dispose();
 
-    protected override IClosedRounds ClosedOf(SeedIncarnation seed) => _ground.StoreOf(seed).OpenClosedRounds(seed);
+    private protected override IClosedRounds ClosedOf(SeedIncarnation seed) => _ground.StoreOf(seed).OpenClosedRounds(seed);
 
-    protected override Epoch Lead(SeedIncarnation seed) => _ground.Lead(seed);
+    private protected override Epoch Lead(SeedIncarnation seed) => _ground.Lead(seed);
 }

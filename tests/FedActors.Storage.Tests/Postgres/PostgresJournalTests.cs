@@ -11,9 +11,9 @@ public sealed class PostgresJournalTests : ManyRunsContract, IDisposable
 
     public void Dispose() => _ground.Dispose();
 
-    protected override IRoundJournal JournalOf(SeedIncarnation seed) => _ground.StoreOf(seed).OpenJournal(seed);
+    private protected override IRoundJournal JournalOf(SeedIncarnation seed) => _ground.StoreOf(seed).OpenJournal(seed);
 
-    protected override IPrivacyLedgerStore LedgerOf(SeedIncarnation seed) => _ground.StoreOf(seed).OpenLedger(seed);
+    private protected override IPrivacyLedgerStore LedgerOf(SeedIncarnation seed) => _ground.StoreOf(seed).OpenLedger(seed);
 
-    protected override Epoch Lead(SeedIncarnation seed) => _ground.Lead(seed);
+    private protected override Epoch Lead(SeedIncarnation seed) => _ground.Lead(seed);
 }

@@ -7,11 +7,11 @@ public sealed class PostgresLeaseTests : LeaseStoreContract, IDisposable
 {
     private readonly PostgresGround _ground = new();
 
-    protected override ILeaseStore Lease => new PatientLease(_ground.First.Lease);
+    private protected override ILeaseStore Lease => new PatientLease(_ground.First.Lease);
 
     public void Dispose() => _ground.Dispose();
 
-    protected override ILeaseStore Another() => new PatientLease(_ground.Second.Lease);
+    private protected override ILeaseStore Another() => new PatientLease(_ground.Second.Lease);
 
     // The database's clock cannot be advanced, so wait in real time.
     protected override void Pass(TimeSpan time) => Thread.Sleep(time + TimeSpan.FromMilliseconds(20));

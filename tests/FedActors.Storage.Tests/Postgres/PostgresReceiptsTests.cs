@@ -7,9 +7,9 @@ public sealed class PostgresReceiptsTests : ReceiptStoreContract, IDisposable
 {
     private readonly PostgresGround _ground = new();
 
-    protected override IReceiptStore Receipts => _ground.First.Receipts;
+    private protected override IReceiptStore Receipts => _ground.First.Receipts;
 
-    protected override IReceiptStore Reopened => _ground.Second.Receipts;
+    private protected override IReceiptStore Reopened => _ground.Second.Receipts;
 
     public void Dispose() => _ground.Dispose();
 }

@@ -9,11 +9,11 @@ public sealed class PostgresRunsTests : RunRegistryContract, IDisposable
 {
     private readonly PostgresGround _ground = new();
 
-    protected override IRunRegistry Runs => _ground.First.Runs;
+    private protected override IRunRegistry Runs => _ground.First.Runs;
 
-    protected override IRoundJournal JournalOf(SeedIncarnation seed) => _ground.StoreOf(seed).OpenJournal(seed);
+    private protected override IRoundJournal JournalOf(SeedIncarnation seed) => _ground.StoreOf(seed).OpenJournal(seed);
 
-    protected override Epoch Lead(SeedIncarnation seed) => _ground.Lead(seed);
+    private protected override Epoch Lead(SeedIncarnation seed) => _ground.Lead(seed);
 
     public void Dispose() => _ground.Dispose();
 }

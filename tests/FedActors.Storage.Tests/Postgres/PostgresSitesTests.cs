@@ -7,7 +7,7 @@ public sealed class PostgresSitesTests : SiteRegistryContract, IDisposable
 {
     private readonly PostgresGround _ground = new();
 
-    protected override ISiteRegistry Sites => _ground.First.Sites;
+    private protected override ISiteRegistry Sites => _ground.First.Sites;
 
     public void Dispose() => _ground.Dispose();
 }

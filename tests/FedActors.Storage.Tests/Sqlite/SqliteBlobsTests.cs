@@ -10,7 +10,7 @@ public sealed class SqliteBlobsTests : BlobStoreContract, IDisposable
 {
     private readonly SqliteGround _ground = new();
 
-    protected override IBlobStore Blobs => _ground.Store.Blobs;
+    private protected override IBlobStore Blobs => _ground.Store.Blobs;
 
     public void Dispose() => _ground.Dispose();
 
@@ -94,7 +94,7 @@ public sealed class SqliteBlobsTests : BlobStoreContract, IDisposable
         static List<long> Numbers(SqliteDatabase from) => from.Do("reading", session => session.Rows(row => row.GetInt64(0), "select x from t order by x"));
     }
 
-    protected override IBlobStore Another() => Blobs;
+    private protected override IBlobStore Another() => Blobs;
 
     private Sha256Digest Put(int length)
     {

@@ -7,7 +7,7 @@ public sealed class SqliteCentreReportsTests : CentreReportsContract, IDisposabl
 {
     private readonly SqliteGround _ground = new();
 
-    protected override ICentreReports Reports => _ground.Store.Reports;
+    private protected override ICentreReports Reports => _ground.Store.Reports;
 
     public void Dispose() => _ground.Dispose();
 }

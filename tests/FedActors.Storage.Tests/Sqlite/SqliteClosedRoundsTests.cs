@@ -11,7 +11,7 @@ public sealed class SqliteClosedRoundsTests : ClosedRoundsContract, IDisposable
 
     public void Dispose() => _ground.Dispose();
 
-    protected override IClosedRounds ClosedOf(SeedIncarnation seed) => _ground.Store.OpenClosedRounds(seed);
+    private protected override IClosedRounds ClosedOf(SeedIncarnation seed) => _ground.Store.OpenClosedRounds(seed);
 
-    protected override Epoch Lead(SeedIncarnation seed) => _ground.Lead(seed);
+    private protected override Epoch Lead(SeedIncarnation seed) => _ground.Lead(seed);
 }

@@ -11,9 +11,9 @@ public sealed class SqliteJournalTests : ManyRunsContract, IDisposable
 
     public void Dispose() => _ground.Dispose();
 
-    protected override IRoundJournal JournalOf(SeedIncarnation seed) => _ground.Store.OpenJournal(seed);
+    private protected override IRoundJournal JournalOf(SeedIncarnation seed) => _ground.Store.OpenJournal(seed);
 
-    protected override IPrivacyLedgerStore LedgerOf(SeedIncarnation seed) => _ground.Store.OpenLedger(seed);
+    private protected override IPrivacyLedgerStore LedgerOf(SeedIncarnation seed) => _ground.Store.OpenLedger(seed);
 
-    protected override Epoch Lead(SeedIncarnation seed) => _ground.Lead(seed);
+    private protected override Epoch Lead(SeedIncarnation seed) => _ground.Lead(seed);
 }

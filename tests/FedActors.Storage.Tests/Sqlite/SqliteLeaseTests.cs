@@ -7,11 +7,11 @@ public sealed class SqliteLeaseTests : LeaseStoreContract, IDisposable
 {
     private readonly SqliteGround _ground = new();
 
-    protected override ILeaseStore Lease => _ground.Store.Lease;
+    private protected override ILeaseStore Lease => _ground.Store.Lease;
 
     public void Dispose() => _ground.Dispose();
 
-    protected override ILeaseStore Another() => Lease;
+    private protected override ILeaseStore Another() => Lease;
 
     protected override void Pass(TimeSpan time) => _ground.Clock.Pass(time);
 }

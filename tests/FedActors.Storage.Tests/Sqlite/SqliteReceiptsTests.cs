@@ -7,9 +7,9 @@ public sealed class SqliteReceiptsTests : ReceiptStoreContract, IDisposable
 {
     private readonly SqliteGround _ground = new();
 
-    protected override IReceiptStore Receipts => _ground.Store.Receipts;
+    private protected override IReceiptStore Receipts => _ground.Store.Receipts;
 
-    protected override IReceiptStore Reopened => _ground.Reopen().Receipts;
+    private protected override IReceiptStore Reopened => _ground.Reopen().Receipts;
 
     public void Dispose() => _ground.Dispose();
 }

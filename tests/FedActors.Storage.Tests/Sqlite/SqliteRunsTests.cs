@@ -9,11 +9,11 @@ public sealed class SqliteRunsTests : RunRegistryContract, IDisposable
 {
     private readonly SqliteGround _ground = new();
 
-    protected override IRunRegistry Runs => _ground.Store.Runs;
+    private protected override IRunRegistry Runs => _ground.Store.Runs;
 
-    protected override IRoundJournal JournalOf(SeedIncarnation seed) => _ground.Store.OpenJournal(seed);
+    private protected override IRoundJournal JournalOf(SeedIncarnation seed) => _ground.Store.OpenJournal(seed);
 
-    protected override Epoch Lead(SeedIncarnation seed) => _ground.Lead(seed);
+    private protected override Epoch Lead(SeedIncarnation seed) => _ground.Lead(seed);
 
     public void Dispose() => _ground.Dispose();
 }

@@ -7,7 +7,7 @@ public sealed class SqliteSitesTests : SiteRegistryContract, IDisposable
 {
     private readonly SqliteGround _ground = new();
 
-    protected override ISiteRegistry Sites => _ground.Store.Sites;
+    private protected override ISiteRegistry Sites => _ground.Store.Sites;
 
     public void Dispose() => _ground.Dispose();
 }

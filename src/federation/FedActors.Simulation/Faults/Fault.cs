@@ -32,7 +32,7 @@ internal sealed record Fault(TimeSpan At, FaultKind Kind, int Target, TimeSpan D
 }
 
 /// <summary>The kinds of fault in a simulated world. The setting <c>faults.script</c> describes each kind.</summary>
-public enum FaultKind
+internal enum FaultKind
 {
     CentreCrash,
     CentreLeave,

@@ -165,7 +165,7 @@ internal sealed record NetworkOptions
 
 /// <summary>The direction of a message between the aggregator and a site.</summary>
 [Flags]
-public enum LinkDirection
+internal enum LinkDirection
 {
     None = 0,
     Down = 1,

@@ -2,7 +2,7 @@ namespace FedActors.Learning.Datasets;
 
 /// <summary>Examples with features as rows of float32, and either class labels or regression targets.</summary>
 /// <remarks>The images of a large folder stay in their files, and are read as needed.</remarks>
-public sealed class ExampleSet
+internal sealed class ExampleSet
 {
     private readonly float[] _features;
     private readonly int[] _labels;

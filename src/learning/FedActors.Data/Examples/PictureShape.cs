@@ -2,7 +2,7 @@ namespace FedActors.Learning.Datasets;
 
 /// <summary>The layout of an image in a row of features: channel by channel, each in row-major order, as in PyTorch.</summary>
 /// <param name="Channels">1 for greyscale; 3 for red, green and blue.</param>
-public sealed record PictureShape(int Channels, int Height, int Width)
+internal sealed record PictureShape(int Channels, int Height, int Width)
 {
     public int Length => checked(Channels * Height * Width);
 

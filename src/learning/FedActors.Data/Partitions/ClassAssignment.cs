@@ -1,7 +1,7 @@
 namespace FedActors.Learning.Partitions;
 
 /// <summary>How classes are assigned to sites when each site has only a few classes.</summary>
-public enum ClassAssignment
+internal enum ClassAssignment
 {
     /// <summary>Each site's classes are chosen at random.</summary>
     Random,

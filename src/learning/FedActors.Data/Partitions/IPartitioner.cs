@@ -4,7 +4,7 @@ namespace FedActors.Learning.Partitions;
 /// Partitions one data set among sites. Implementations are pure: the same input, site count and random seed give the same
 /// partition.
 /// </summary>
-public interface IPartitioner
+internal interface IPartitioner
 {
     /// <summary>Assigns the examples to sites. Every example goes to exactly one site, and no site is empty.</summary>
     /// <returns>The indices of each site's examples, in ascending order.</returns>
@@ -15,7 +15,7 @@ public interface IPartitioner
 }
 
 /// <summary>The input of a partitioner: the number of examples and, if available, their labels and natural keys.</summary>
-public sealed record PartitionInput
+internal sealed record PartitionInput
 {
     public int Examples { get; }
 

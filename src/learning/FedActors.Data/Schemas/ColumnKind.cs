@@ -1,7 +1,7 @@
 namespace FedActors.Learning.Tables;
 
 /// <summary>The kind of values in a column.</summary>
-public enum ColumnKind
+internal enum ColumnKind
 {
     /// <summary>A number, encoded as one feature.</summary>
     Number,

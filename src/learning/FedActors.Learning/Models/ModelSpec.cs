@@ -193,7 +193,7 @@ internal sealed class ModelSpec
 }
 
 /// <summary>The element-wise activation function between the layers of a multi-layer perceptron.</summary>
-public enum Activation
+internal enum Activation
 {
     /// <summary>The rectifier, max(x, 0). The derivative at 0 is taken as 0, and NaN is preserved.</summary>
     Relu,
@@ -204,7 +204,7 @@ public enum Activation
 }
 
 /// <summary>How the initial weights are chosen. n_in and n_out are a layer's numbers of inputs and outputs.</summary>
-public enum Initialisation
+internal enum Initialisation
 {
     /// <summary>Weights and biases uniform in ±1/sqrt(n_in), as in PyTorch's Linear (kaiming_uniform with a = sqrt 5).</summary>
     PyTorch,
@@ -235,7 +235,7 @@ public enum Loss
 }
 
 /// <summary>How the outputs of hidden layers are normalised to mean 0 and standard deviation 1 before their activation.</summary>
-public enum Normalisation
+internal enum Normalisation
 {
     None,
 

@@ -27,7 +27,7 @@ internal readonly record struct FoldOutcome(
 }
 
 /// <summary>The result of adding an update to, or subtracting it from, a <see cref="ModelSum"/>.</summary>
-public enum FoldResult
+internal enum FoldResult
 {
     Folded,
     WrongLength,

@@ -31,7 +31,7 @@ public interface ICentreMemory
 /// Persists a site's latest finished update across node restarts, so that training need not be repeated. If the saved update is
 /// lost, the site trains again. Implementations are thread-safe.
 /// </summary>
-public interface IFinishedUpdates
+internal interface IFinishedUpdates
 {
     void Save(FinishedUpdate update);
 

@@ -1,7 +1,7 @@
 namespace FedActors.Core.Clients;
 
 /// <summary>An action that the client's state machine requests from its host. Effects are performed in order.</summary>
-public abstract record ClientEffect
+internal abstract record ClientEffect
 {
     private ClientEffect()
     {
@@ -78,7 +78,7 @@ public abstract record ClientEffect
     public sealed record Stop(string Reason) : ClientEffect;
 }
 
-public enum ClientTimer
+internal enum ClientTimer
 {
     Heartbeat,
 

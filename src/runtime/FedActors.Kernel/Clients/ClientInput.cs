@@ -1,6 +1,6 @@
 namespace FedActors.Core.Clients;
 
-public abstract record ClientInput
+internal abstract record ClientInput
 {
     private ClientInput()
     {

@@ -6,7 +6,7 @@ namespace FedActors.Core.Clients;
 /// no round is trained twice, even after the node or the aggregator crashes. The machine has no side effects: it returns
 /// effects for its host to perform.
 /// </summary>
-public sealed class ClientMachine(ClientId client, long examples, ClientOptions options, Capabilities? capabilities = null)
+internal sealed class ClientMachine(ClientId client, long examples, ClientOptions options, Capabilities? capabilities = null)
 {
     internal const string UseHosting = "Host the node with FedActors.Hosting, and set node.policy.";
 

@@ -1,6 +1,6 @@
 namespace FedActors.Core.Clients;
 
-public sealed record ClientOptions
+internal sealed record ClientOptions
 {
     /// <summary>The time between heartbeats. If zero, only the first heartbeat is sent.</summary>
     public TimeSpan HeartbeatInterval { get; init; } = TimeSpan.FromSeconds(1);

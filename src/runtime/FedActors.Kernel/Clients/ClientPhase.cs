@@ -1,6 +1,6 @@
 namespace FedActors.Core.Clients;
 
-public enum ClientPhase
+internal enum ClientPhase
 {
     Idle,
 

@@ -1,7 +1,7 @@
 namespace FedActors.Core.Protocol;
 
 /// <summary>The serialised form of an update. It supports random access, so that an upload can resume at any byte.</summary>
-public interface IUpdateFile
+internal interface IUpdateFile
 {
     long Length { get; }
 
@@ -12,7 +12,7 @@ public interface IUpdateFile
 }
 
 /// <summary>An update that the site has already encoded. It is sent and stored in that encoding.</summary>
-public interface IEncodedUpdate : IUpdateFile
+internal interface IEncodedUpdate : IUpdateFile
 {
     /// <summary>The length of the file without its header.</summary>
     long BodyBytes { get; }

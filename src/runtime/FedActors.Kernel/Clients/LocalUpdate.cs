@@ -1,7 +1,7 @@
 namespace FedActors.Core.Clients;
 
 /// <summary>The result of a site's round: an update with its metadata, or the reason why there is no update.</summary>
-public abstract record LocalUpdate
+internal abstract record LocalUpdate
 {
     private LocalUpdate()
     {
@@ -38,7 +38,7 @@ public abstract record LocalUpdate
 /// <summary>
 /// A trained update and the parameters of its task. The update is reused for an equivalent task, even after the node restarts.
 /// </summary>
-public sealed record FinishedUpdate(RoundNumber Round, Sha256Digest Model, ulong RunSeed, LocalTraining Local, LocalUpdate.Ready Update)
+internal sealed record FinishedUpdate(RoundNumber Round, Sha256Digest Model, ulong RunSeed, LocalTraining Local, LocalUpdate.Ready Update)
 {
     /// <summary>
     /// The run that the update was trained for, or null if the task did not specify a run. Any site state that was saved with

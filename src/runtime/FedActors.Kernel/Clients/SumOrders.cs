@@ -3,7 +3,7 @@ namespace FedActors.Core.Clients;
 /// <summary>
 /// The processing, such as masking, that is applied to an update before the upload. It runs once, on the work pool.
 /// </summary>
-public abstract record MaskingOrder(LocalUpdate.Ready Update, long Weight)
+internal abstract record MaskingOrder(LocalUpdate.Ready Update, long Weight)
 {
     /// <summary>Shows the body while <see cref="Run"/> produces it; null if it is available only afterwards.</summary>
     internal GrowingUpdate? Growing { get; init; }
@@ -17,7 +17,7 @@ public abstract record MaskingOrder(LocalUpdate.Ready Update, long Weight)
 /// Computes a client's reply to a secure aggregation request from the aggregator. The computation is expensive and runs once,
 /// on the work pool.
 /// </summary>
-public abstract class StageOrder(SecAggStage stage)
+internal abstract class StageOrder(SecAggStage stage)
 {
     public SecAggStage Stage => stage;
 

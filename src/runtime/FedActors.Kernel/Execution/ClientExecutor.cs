@@ -14,7 +14,7 @@ namespace FedActors.Core.Execution;
 /// if receipts are not saved.
 /// </param>
 /// <param name="finished">Persists the finished update across restarts; null to keep it only in memory.</param>
-public sealed class ClientExecutor(
+internal sealed class ClientExecutor(
     ClientMachine machine,
     IClientPort port,
     ITrainingService training,

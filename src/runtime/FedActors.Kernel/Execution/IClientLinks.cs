@@ -1,7 +1,7 @@
 namespace FedActors.Core.Execution;
 
 /// <summary>The aggregator's outgoing connections to its clients.</summary>
-public interface IClientLinks
+internal interface IClientLinks
 {
     /// <summary>Sends a control message to the given incarnation of a client. The message may be lost.</summary>
     void Send(ClientId client, Incarnation incarnation, ClientMessage message);

@@ -1,7 +1,7 @@
 namespace FedActors.Core.Execution;
 
 /// <summary>A client's connection to the aggregator. Control messages use one channel; models and updates use another.</summary>
-public interface IClientPort
+internal interface IClientPort
 {
     /// <summary>Sends a control message to the aggregator. The message may be lost.</summary>
     void Send(AggregatorMessage message);

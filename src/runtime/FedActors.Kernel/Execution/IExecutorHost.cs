@@ -5,7 +5,7 @@ namespace FedActors.Core.Execution;
 /// executor is processing an input.
 /// </summary>
 /// <typeparam name="TInput">The executor's input type.</typeparam>
-public interface IExecutorHost<TInput>
+internal interface IExecutorHost<TInput>
 {
     /// <summary>The executor's inbox.</summary>
     IInbox<TInput> Self { get; }

@@ -1,7 +1,7 @@
 namespace FedActors.Core.Execution;
 
 /// <summary>Runs local training: on a work pool in real nodes, and in virtual time in the simulator.</summary>
-public interface ITrainingService
+internal interface ITrainingService
 {
     /// <summary>Starts training; answers with <see cref="ClientInput.Trained"/> or <see cref="ClientInput.TrainingFailed"/>.</summary>
     void Start(TaskKey key, TrainingTask task, ModelVector model, IInbox<ClientInput> replyTo);

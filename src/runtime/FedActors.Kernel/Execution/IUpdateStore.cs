@@ -1,7 +1,7 @@
 namespace FedActors.Core.Execution;
 
 /// <summary>Holds uploaded update bodies until they are added to the sum. Bounded and thread-safe.</summary>
-public interface IUpdateStore
+internal interface IUpdateStore
 {
     /// <summary>
     /// Returns the client's update body with the given digest, or null if there is none. The digest was verified when the body

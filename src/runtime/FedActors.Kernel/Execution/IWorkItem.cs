@@ -1,7 +1,7 @@
 namespace FedActors.Core.Execution;
 
 /// <summary>A unit of work in a pool. Exactly one of its methods is called, exactly once.</summary>
-public interface IWorkItem
+internal interface IWorkItem
 {
     /// <summary>Runs the work on the calling thread. Never throws; a failure is reported as an outcome.</summary>
     void Execute();

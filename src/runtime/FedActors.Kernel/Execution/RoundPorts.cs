@@ -1,7 +1,7 @@
 namespace FedActors.Core.Execution;
 
 /// <summary>The external services that the aggregator needs to conduct a run.</summary>
-public record RoundPorts
+internal record RoundPorts
 {
     /// <summary>
     /// Returns this aggregator's epoch, acquiring the lease if it is not held yet. Called once, on the work pool, before the

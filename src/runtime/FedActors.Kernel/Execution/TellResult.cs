@@ -1,7 +1,7 @@
 namespace FedActors.Core.Execution;
 
 /// <summary>The result of sending a message to an inbox.</summary>
-public enum TellResult
+internal enum TellResult
 {
     /// <summary>The message was queued.</summary>
     Accepted,

@@ -1,7 +1,7 @@
 namespace FedActors.Core.Execution;
 
 /// <summary>The outcome of a work item: its status and either its result or its error.</summary>
-public readonly record struct WorkOutcome<TResult>
+internal readonly record struct WorkOutcome<TResult>
 {
     private readonly TResult? _result;
 

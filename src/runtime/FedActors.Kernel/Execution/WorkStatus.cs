@@ -1,7 +1,7 @@
 namespace FedActors.Core.Execution;
 
 /// <summary>How a work item ended.</summary>
-public enum WorkStatus
+internal enum WorkStatus
 {
     /// <summary>The work returned a result.</summary>
     Completed,

@@ -1,7 +1,7 @@
 namespace FedActors.Core.Edges;
 
 /// <summary>This site's identity, and the means to verify the identities of other sites.</summary>
-public interface ISiteTrust : ISiteSigner
+internal interface ISiteTrust : ISiteSigner
 {
     /// <summary>
     /// The credential for the key that <see cref="ISiteSigner.Sign"/> uses. In a real cluster it is a certificate.
@@ -19,13 +19,13 @@ public interface ISiteTrust : ISiteSigner
 }
 
 /// <summary>Signs with this site's identity key, so that others can attribute the signed data to the site.</summary>
-public interface ISiteSigner
+internal interface ISiteSigner
 {
     byte[] Sign(ReadOnlySpan<byte> text);
 }
 
 /// <summary>Maps the slots of one cohort to sites, based on their certificates.</summary>
-public interface ISiteBook : ISiteVerifier
+internal interface ISiteBook : ISiteVerifier
 {
     /// <summary>
     /// Registers a site for a slot. Refuses a certificate that is expired, revoked or not issued to a site by a trusted
@@ -43,7 +43,7 @@ public interface ISiteBook : ISiteVerifier
 /// Verifies the signatures of the sites in a cohort's slots. Each site is identified by its certificate, not by what the
 /// aggregator claims, so one site can never sign for two slots.
 /// </summary>
-public interface ISiteVerifier
+internal interface ISiteVerifier
 {
     /// <summary>
     /// Whether the site in the given slot signed exactly these bytes. False for an empty slot or a malformed signature.

@@ -20,7 +20,7 @@ public readonly record struct ClientId(int Value) : IComparable<ClientId>
 /// The generation number of a node process. A restarted node has a higher incarnation, which supersedes all lower ones.
 /// </summary>
 /// <param name="Value">The generation number; at least 1 for a running process.</param>
-public readonly record struct Incarnation(long Value) : IComparable<Incarnation>
+internal readonly record struct Incarnation(long Value) : IComparable<Incarnation>
 {
     public int CompareTo(Incarnation other) => Value.CompareTo(other.Value);
 
@@ -33,7 +33,7 @@ public readonly record struct Incarnation(long Value) : IComparable<Incarnation>
 /// The site's number. Like the name, it comes from the certificate, so a run's result does not depend on the order in which
 /// sites join.
 /// </param>
-public readonly record struct SiteName(string Name, ClientId Client)
+internal readonly record struct SiteName(string Name, ClientId Client)
 {
     public override string ToString() => $"{Name} ({Client})";
 }
@@ -42,13 +42,13 @@ public readonly record struct SiteName(string Name, ClientId Client)
 /// <param name="Incarnation">The number of times the site's node process has started, including the current start.</param>
 /// <param name="FirstSeen">The time at which the site first connected.</param>
 /// <param name="LastSeen">The time at which the site's current process first connected, by the store's clock.</param>
-public sealed record RegisteredSite(SiteName Site, Incarnation Incarnation, DateTimeOffset FirstSeen, DateTimeOffset LastSeen);
+internal sealed record RegisteredSite(SiteName Site, Incarnation Incarnation, DateTimeOffset FirstSeen, DateTimeOffset LastSeen);
 
 /// <summary>
 /// Identifies one local training task. This is the idempotency key for the task, the resulting update and every reply.
 /// </summary>
 /// <param name="Slot">The client's zero-based position in the cohort.</param>
-public readonly record struct TaskKey([property: Range(1, int.MaxValue)] RoundNumber Round, int Attempt, int Slot) : IComparable<TaskKey>
+internal readonly record struct TaskKey([property: Range(1, int.MaxValue)] RoundNumber Round, int Attempt, int Slot) : IComparable<TaskKey>
 {
     public int CompareTo(TaskKey other) => (Round.Value, Attempt, Slot).CompareTo((other.Round.Value, other.Attempt, other.Slot));
 
@@ -76,7 +76,7 @@ public readonly record struct RoundNumber(int Value) : IComparable<RoundNumber>
 /// The fencing token of an aggregator's lease. The journal refuses a commit whose epoch is older than the current epoch.
 /// </summary>
 /// <param name="Value">The epoch number; at least 1 once a lease has been acquired.</param>
-public readonly record struct Epoch(long Value) : IComparable<Epoch>
+internal readonly record struct Epoch(long Value) : IComparable<Epoch>
 {
     public int CompareTo(Epoch other) => Value.CompareTo(other.Value);
 

@@ -6,7 +6,7 @@ namespace FedActors.Core.Rounds;
 /// <param name="Microseconds">
 /// Microseconds since 1970-01-01 UTC in real runs, or since the start of the simulation in simulated runs.
 /// </param>
-public readonly record struct Instant(long Microseconds) : IComparable<Instant>
+internal readonly record struct Instant(long Microseconds) : IComparable<Instant>
 {
     /// <summary>Adds a duration to an instant.</summary>
     public static Instant operator +(Instant moment, TimeSpan span) => new(moment.Microseconds + (span.Ticks / TimeSpan.TicksPerMicrosecond));

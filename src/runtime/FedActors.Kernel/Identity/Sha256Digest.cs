@@ -3,7 +3,7 @@ using System.Buffers.Binary;
 namespace FedActors.Core.Identity;
 
 /// <summary>A SHA-256 digest, which identifies a model, an update or a record by its content.</summary>
-public readonly record struct Sha256Digest : IComparable<Sha256Digest>, ISpanFormattable
+internal readonly record struct Sha256Digest : IComparable<Sha256Digest>, ISpanFormattable
 {
     public const int Digits = 2 * SHA256.HashSizeInBytes;
 

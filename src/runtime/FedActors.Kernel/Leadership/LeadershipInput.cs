@@ -1,7 +1,7 @@
 namespace FedActors.Core.Leadership;
 
 /// <summary>An input to a seed node's leader election state machine.</summary>
-public abstract record LeadershipInput
+internal abstract record LeadershipInput
 {
     private LeadershipInput()
     {
@@ -43,7 +43,7 @@ public abstract record LeadershipInput
 }
 
 /// <summary>An action that the leader election state machine requests from its host. Effects are performed in order.</summary>
-public abstract record LeadershipEffect
+internal abstract record LeadershipEffect
 {
     private LeadershipEffect()
     {
@@ -84,7 +84,7 @@ public abstract record LeadershipEffect
     public sealed record Report(LeadershipEvent Event) : LeadershipEffect;
 }
 
-public enum LeadershipTimer
+internal enum LeadershipTimer
 {
     /// <summary>Contact the store again to renew, claim or read the lease.</summary>
     Claim,
@@ -94,7 +94,7 @@ public enum LeadershipTimer
 }
 
 /// <summary>An event for logs, metrics and status pages. Losing an event does not affect correctness.</summary>
-public abstract record LeadershipEvent
+internal abstract record LeadershipEvent
 {
     private LeadershipEvent()
     {

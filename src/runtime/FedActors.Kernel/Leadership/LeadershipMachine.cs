@@ -5,7 +5,7 @@ namespace FedActors.Core.Leadership;
 /// follows another leader, and takes over if that leader fails. The machine is pure: the time, store replies and timer events
 /// arrive as inputs. Safety comes from fencing in the store, so this machine affects only the failover time.
 /// </summary>
-public sealed class LeadershipMachine
+internal sealed class LeadershipMachine
 {
     private static readonly TimeSpan ExpiryMargin = TimeSpan.FromMilliseconds(1);
 
@@ -425,7 +425,7 @@ public sealed class LeadershipMachine
 }
 
 /// <summary>A seed node's current role in its cluster.</summary>
-public enum LeadershipState
+internal enum LeadershipState
 {
     /// <summary>No leader is known. The seed node claims the lease as soon as possible.</summary>
     Candidate,

@@ -4,7 +4,7 @@ namespace FedActors.Core.Leadership;
 /// The timing settings for the lease. They affect only how long the cluster can be without a leader; the store alone determines
 /// which seed node may commit.
 /// </summary>
-public sealed record LeadershipOptions
+internal sealed record LeadershipOptions
 {
     /// <summary>How long the lease lasts unless it is renewed, by the store's clock.</summary>
     public TimeSpan TimeToLive { get; init; } = TimeSpan.FromSeconds(3);

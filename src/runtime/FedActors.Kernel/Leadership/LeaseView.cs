@@ -5,7 +5,7 @@ namespace FedActors.Core.Leadership;
 /// <param name="Address">The holder's address; null if the lease has never been held.</param>
 /// <param name="Epoch">The holder's fencing token; 0 if the lease has never been held.</param>
 /// <param name="Left">The remaining time by the store's clock; zero or less once the lease has expired or been released.</param>
-public sealed record LeaseView(SeedIncarnation? Holder, string? Address, Epoch Epoch, TimeSpan Left)
+internal sealed record LeaseView(SeedIncarnation? Holder, string? Address, Epoch Epoch, TimeSpan Left)
 {
     public static LeaseView Never { get; } = new(null, null, default, TimeSpan.Zero);
 
@@ -19,4 +19,4 @@ public sealed record LeaseView(SeedIncarnation? Holder, string? Address, Epoch E
 /// The epoch whose holder is known to be down, so that the lease may be taken before it expires; null to wait for expiry.
 /// Taking the lease is safe even if the holder is still running, because the holder is then fenced.
 /// </param>
-public sealed record LeaseClaim(SeedIncarnation Holder, string Address, TimeSpan TimeToLive, Epoch? Over = null);
+internal sealed record LeaseClaim(SeedIncarnation Holder, string Address, TimeSpan TimeToLive, Epoch? Over = null);

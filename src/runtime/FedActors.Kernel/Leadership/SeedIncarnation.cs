@@ -5,7 +5,7 @@ namespace FedActors.Core.Leadership;
 /// epoch.
 /// </summary>
 /// <param name="Boot">128 random bits, generated when the process started.</param>
-public readonly record struct SeedIncarnation(string Name, Guid Boot)
+internal readonly record struct SeedIncarnation(string Name, Guid Boot)
 {
     /// <summary>Returns the stored form: the name, a slash and 32 hexadecimal digits.</summary>
     public override string ToString() => $"{Name}/{Boot:n}";

@@ -56,7 +56,7 @@ internal struct HeartbeatRhythm
 }
 
 /// <summary>Controls when the failure detector declares a silent member lost before <c>run.silence-max</c> expires.</summary>
-public sealed record SuspicionOptions
+internal sealed record SuspicionOptions
 {
     /// <summary>
     /// A member is declared lost when its suspicion level (phi) exceeds this threshold. With a threshold of 8, about one in

@@ -4,7 +4,7 @@ namespace FedActors.Core.Selection;
 /// The current members, with one compact entry per client number. Candidates for selection are ordered by client number, so the
 /// join order does not affect a run.
 /// </summary>
-public sealed class Roster
+internal sealed class Roster
 {
     /// <summary>The maximum number of members in a roster: about sixteen million, at 40 bytes each.</summary>
     public const int PopulationMax = 1 << 24;
@@ -299,7 +299,7 @@ public sealed class Roster
     }
 }
 
-public enum JoinOutcome
+internal enum JoinOutcome
 {
     Joined,
     StillHere,

@@ -10,7 +10,7 @@ namespace FedActors.Core.Protocol;
 /// <param name="ExamplesPerClass">The site's example count per class, or null if the site's policy withholds the counts.</param>
 /// <param name="DownloadBytesPerSecond">The speed of the last download; null until a download has been measured.</param>
 /// <param name="UploadBytesPerSecond">The speed of the last upload; null until an upload has been measured.</param>
-public sealed record Capabilities(
+internal sealed record Capabilities(
     int Cores,
     long MemoryBytes,
     [property: MaxLength(Capabilities.TrainersMax)] IReadOnlyList<string> Trainers,

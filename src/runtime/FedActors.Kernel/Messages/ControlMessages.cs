@@ -3,7 +3,7 @@ using System.ComponentModel.DataAnnotations;
 namespace FedActors.Core.Protocol;
 
 /// <summary>The closed set of control messages from the aggregator to a client.</summary>
-public abstract record ClientMessage
+internal abstract record ClientMessage
 {
     private ClientMessage()
     {
@@ -162,7 +162,7 @@ public abstract record ClientMessage
 }
 
 /// <summary>The closed set of control messages from a client to the aggregator.</summary>
-public abstract record AggregatorMessage
+internal abstract record AggregatorMessage
 {
     private AggregatorMessage()
     {

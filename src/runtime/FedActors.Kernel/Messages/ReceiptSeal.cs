@@ -12,7 +12,7 @@ namespace FedActors.Core.Receipts;
 /// <param name="Model">Digest of the model that the update was trained from.</param>
 /// <param name="Certificate">The signer's certificate; at most <see cref="CertificateBytesMax"/> bytes.</param>
 /// <param name="Signature">The signature over the receipt's text; at most <see cref="SignatureBytesMax"/> bytes.</param>
-public sealed record ReceiptSeal(
+internal sealed record ReceiptSeal(
     Guid Nonce, Sha256Digest Model, byte[] Certificate, [property: JsonPropertyOrder(1), Length(1, ReceiptSeal.SignatureBytesMax)] byte[] Signature)
 {
     /// <summary>The maximum certificate size in bytes. A P-256 certificate issued by FedActors is about 700 bytes long.</summary>

@@ -8,7 +8,7 @@ namespace FedActors.Core.Rounds;
 /// <param name="Body">
 /// The SHA-256 digest of the record's canonical JSON. Nodes do not receive the JSON, because it lists the cohort.
 /// </param>
-public sealed record RecordLink(Sha256Digest Previous, Sha256Digest Body)
+internal sealed record RecordLink(Sha256Digest Previous, Sha256Digest Body)
 {
     // The hash is cached, because all sites in one process share this object and would otherwise each recompute the hash.
     private Cached<Named> _named;

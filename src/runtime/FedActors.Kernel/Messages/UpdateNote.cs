@@ -15,7 +15,7 @@ namespace FedActors.Core.Protocol;
 /// <param name="Score">
 /// The score of the received model on the site's held-out examples; null unless the task requested it.
 /// </param>
-public sealed record UpdateNote(
+internal sealed record UpdateNote(
     Sha256Digest Body,
     long Examples,
     int Steps,
@@ -89,7 +89,7 @@ public sealed record UpdateNote(
 /// The aggregator's answer to an offered update. Every update is answered, and the client repeats its offer until the answer
 /// arrives.
 /// </summary>
-public enum UpdateAnswer
+internal enum UpdateAnswer
 {
     Counted,
 
@@ -120,5 +120,5 @@ public enum UpdateAnswer
 /// it can be summed with other sites' updates.
 /// </summary>
 /// <param name="Weight">The update's weight in the sum; at least 1.</param>
-public sealed record DeferredUpdate(
+internal sealed record DeferredUpdate(
     [property: Range(1, int.MaxValue)] RoundNumber Round, Sha256Digest Model, [property: Range(1, long.MaxValue)] long Weight);

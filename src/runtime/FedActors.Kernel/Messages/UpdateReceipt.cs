@@ -3,7 +3,7 @@ namespace FedActors.Core.Receipts;
 /// <summary>The statement that a site signs when it submits an update.</summary>
 /// <param name="Body">The digest of the body as it was sent, after any masking.</param>
 /// <param name="Nonce">128 random bits generated at the site, so that no two receipts are identical.</param>
-public sealed record UpdateReceipt(
+internal sealed record UpdateReceipt(
     string RunId, TaskKey Key, ClientId Client, Sha256Digest Model, Sha256Digest Body, long Examples, Guid Nonce, Sha256Digest Certificate)
 {
     private const int FormatVersion = 1;
@@ -21,7 +21,7 @@ public sealed record UpdateReceipt(
 /// A receipt with the site's signature. The aggregator stores the receipt and includes it in the Merkle tree whose root is in
 /// the round's record.
 /// </summary>
-public sealed record SignedReceipt(UpdateReceipt Receipt, ReceiptSeal Seal)
+internal sealed record SignedReceipt(UpdateReceipt Receipt, ReceiptSeal Seal)
 {
     public Sha256Digest Leaf => MerkleTree.Leaf([.. Receipt.Text(), .. Seal.Signature]);
 
@@ -50,7 +50,7 @@ public sealed record SignedReceipt(UpdateReceipt Receipt, ReceiptSeal Seal)
 /// <param name="Index">The receipt's index among the round's receipts.</param>
 /// <param name="Certificate">The aggregator's certificate; at most <see cref="ReceiptSeal.CertificateBytesMax"/> bytes.</param>
 /// <param name="Signature">The aggregator's signature over <see cref="Text"/>.</param>
-public sealed record CountersignedReceipt(
+internal sealed record CountersignedReceipt(
     SignedReceipt Signed, Sha256Digest Record, RoundNumber Round, Sha256Digest Root, int Index, int Count, IReadOnlyList<Sha256Digest> Path,
     byte[] Certificate, byte[] Signature)
 {

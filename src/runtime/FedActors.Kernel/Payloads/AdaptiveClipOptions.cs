@@ -2,7 +2,7 @@ namespace FedActors.Core.Privacy;
 
 /// <summary>Options for a clip bound that tracks a privately estimated quantile of the update norms.</summary>
 /// <remarks>G. Andrew, O. Thakkar, B. McMahan, S. Ramaswamy, "Differentially private learning with adaptive clipping", NeurIPS 2021.</remarks>
-public sealed record AdaptiveClipOptions
+internal sealed record AdaptiveClipOptions
 {
     public bool Enabled { get; init; }
 

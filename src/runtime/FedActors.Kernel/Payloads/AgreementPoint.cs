@@ -3,7 +3,7 @@ using System.Numerics;
 namespace FedActors.Core.SecureAggregation;
 
 /// <summary>A P-256 public key: a point on the curve other than the point at infinity.</summary>
-public sealed class AgreementPoint
+internal sealed class AgreementPoint
 {
     /// <summary>The encoded length: 0x04 followed by both coordinates, big-endian (SEC 1, uncompressed).</summary>
     public const int Length = 65;

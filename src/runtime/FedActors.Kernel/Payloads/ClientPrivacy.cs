@@ -6,7 +6,7 @@ namespace FedActors.Core.Privacy;
 /// was included.
 /// </summary>
 /// <remarks>B. McMahan, D. Ramage, K. Talwar, L. Zhang, "Learning differentially private recurrent language models", ICLR 2018.</remarks>
-public sealed record ClientPrivacy
+internal sealed record ClientPrivacy
 {
     /// <summary>
     /// With more noise on each parameter of the mean update, in clipping norms, even a small model hardly learns.
@@ -127,7 +127,7 @@ public sealed record ClientPrivacy
 }
 
 /// <summary>The privacy accounting method, which computes epsilon from the entries in the privacy ledger.</summary>
-public enum AccountantKind
+internal enum AccountantKind
 {
     /// <summary>Privacy loss distributions, which give the tightest bound.</summary>
     Pld,

@@ -4,7 +4,7 @@ using System.ComponentModel.DataAnnotations;
 namespace FedActors.Core.Payloads;
 
 /// <summary>How a site has reduced a training task to fit its memory.</summary>
-public sealed record MemoryLimit
+internal sealed record MemoryLimit
 {
     /// <summary>The most examples that passed through the network at once; null if whole batches did.</summary>
     [Range(1, int.MaxValue)]

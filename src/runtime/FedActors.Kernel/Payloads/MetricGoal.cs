@@ -6,7 +6,7 @@ namespace FedActors.Core.Metrics;
 /// </summary>
 /// <param name="Name">The metric's name, as spelt in the setting or the script.</param>
 /// <param name="IsMoreBetter">Whether a greater value is better.</param>
-public sealed record MetricGoal(string Name, bool IsMoreBetter)
+internal sealed record MetricGoal(string Name, bool IsMoreBetter)
 {
     /// <summary>The goal of automatic training.</summary>
     internal static MetricGoal Validation { get; } = new("validation-loss", IsMoreBetter: false);
@@ -28,7 +28,7 @@ public sealed record MetricGoal(string Name, bool IsMoreBetter)
 }
 
 /// <summary>Whether a metric is maximised or minimised.</summary>
-public enum MetricDirection
+internal enum MetricDirection
 {
     /// <summary>Higher values are better.</summary>
     Max,

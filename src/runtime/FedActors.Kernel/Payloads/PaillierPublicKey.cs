@@ -9,7 +9,7 @@ namespace FedActors.Core.SecureAggregation;
 /// applications to electronic voting", 2010. Encryption uses powers of one residue, published by the key's owner, instead of
 /// powers of random numbers. A weak residue exposes only data that the owner could decrypt anyway.
 /// </remarks>
-public sealed class PaillierPublicKey
+internal sealed class PaillierPublicKey
 {
     public const int BitsMin = 2048;
 
@@ -92,7 +92,7 @@ public sealed class PaillierPublicKey
 /// over the whole cohort. The topmost field holds a tag, which lets the holder of the private key verify which clients
 /// contributed to the sum.
 /// </summary>
-public readonly record struct PaillierPacking
+internal readonly record struct PaillierPacking
 {
     /// <summary>The width in bits of an element of the prime field in which encrypted sums are secret-shared.</summary>
     internal const int NumberBits = 61;

@@ -4,7 +4,7 @@ namespace FedActors.Core.Privacy;
 /// <param name="Version">The version of the latest ledger entry; 0 if the ledger is empty.</param>
 /// <param name="Epsilon">The epsilon spent so far, evaluated at the run's delta.</param>
 /// <param name="EpsilonNext">The total epsilon that would have been spent after one more round.</param>
-public sealed record PrivacyStanding(long Version, double Epsilon, double EpsilonNext);
+internal sealed record PrivacyStanding(long Version, double Epsilon, double EpsilonNext);
 
 /// <summary>
 /// An entry in the privacy ledger. The entry is written before noise is drawn for a result, so the budget is charged even if
@@ -15,5 +15,5 @@ public sealed record PrivacyStanding(long Version, double Epsilon, double Epsilo
 /// <param name="SamplingRate">
 /// The sampling rate q used for privacy accounting: the probability that a site takes part in the round.
 /// </param>
-public sealed record PrivacyDraw(
+internal sealed record PrivacyDraw(
     string Population, long Version, string RunId, RoundNumber Round, int Attempt, Epoch Epoch, double NoiseMultiplier, double SamplingRate);

@@ -11,7 +11,7 @@ namespace FedActors.Core.Queries;
 /// <param name="Keys">
 /// The digest of the key list from which masks are derived; null if the keys are agreed during this attempt.
 /// </param>
-public sealed record QueryTask(int QueryLength, int AnswerLength, bool IsMasked, Sha256Digest? Keys)
+internal sealed record QueryTask(int QueryLength, int AnswerLength, bool IsMasked, Sha256Digest? Keys)
 {
     /// <summary>A description of the round, for progress displays.</summary>
     public string Purpose { get; init; } = "";

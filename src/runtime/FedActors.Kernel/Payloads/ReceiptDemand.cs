@@ -1,6 +1,6 @@
 namespace FedActors.Core.Receipts;
 
-public enum ReceiptDemand
+internal enum ReceiptDemand
 {
     Off,
 

@@ -10,4 +10,4 @@ namespace FedActors.Core.Regions;
 /// <param name="WeightMax">
 /// The total weight that the region reported. The weight of the region's sum must not exceed this value.
 /// </param>
-public sealed record RegionOrder(FixedPointScale Scale, long ExamplesMax, long WeightMax);
+internal sealed record RegionOrder(FixedPointScale Scale, long ExamplesMax, long WeightMax);

@@ -6,7 +6,7 @@ namespace FedActors.Core.Regions;
 /// </summary>
 /// <param name="Centres">The number of updates in the sum.</param>
 /// <param name="Weight">The total weight of those updates.</param>
-public sealed record RegionShare(int Centres, long Weight)
+internal sealed record RegionShare(int Centres, long Weight)
 {
     /// <summary>Returns the reason why these values are invalid, or null if they are valid.</summary>
     /// <param name="weightMax">The weight that the region announced.</param>

@@ -8,7 +8,7 @@ namespace FedActors.Core.Regions;
 /// <param name="Centres">The number of sites in the region.</param>
 /// <param name="WeightMax">The maximum weight of one site's update.</param>
 /// <param name="WeightTotal">The total weight of all sites' updates.</param>
-public sealed record RegionSize(int Centres, long WeightMax, long WeightTotal)
+internal sealed record RegionSize(int Centres, long WeightMax, long WeightTotal)
 {
     /// <summary>Returns the reason why these values are invalid, or null if they are valid.</summary>
     public string? Validate() =>

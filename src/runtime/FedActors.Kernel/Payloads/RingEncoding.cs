@@ -11,7 +11,7 @@ namespace FedActors.Core.SecureAggregation;
 /// The headroom for one client's noise, in fixed-point units. Larger noise is not clipped and may wrap around, which affects
 /// accuracy but never privacy.
 /// </param>
-public readonly record struct RingEncoding(int RingBits, float ValueMax, long WeightMax, int Exponent, long NoiseMax = 0)
+internal readonly record struct RingEncoding(int RingBits, float ValueMax, long WeightMax, int Exponent, long NoiseMax = 0)
 {
     /// <summary>
     /// The minimum number of quantisation levels across the range of allowed values. With fewer levels, rounding error would

@@ -25,7 +25,7 @@ namespace FedActors.Core.Rounds;
 /// The unweighted upper median of the per-site losses that make up <paramref name="LocalLoss"/>. If at most half of the sites
 /// understate their loss, the median is no lower than the loss of some honest site. Null if no site measured the loss.
 /// </param>
-public sealed record RoundMetrics(
+internal sealed record RoundMetrics(
     double? TrainLoss = null,
     double? LocalLoss = null,
     double? LocalAccuracy = null,

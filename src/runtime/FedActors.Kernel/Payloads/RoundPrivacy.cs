@@ -9,11 +9,11 @@ namespace FedActors.Core.Privacy;
 /// <param name="Denominator">
 /// The divisor of the noisy sum: the expected cohort size, regardless of how many updates arrived.
 /// </param>
-public sealed record RoundPrivacy(
+internal sealed record RoundPrivacy(
     PrivacyMechanism Mechanism, double ClipNorm, double SumMultiplier, double? CountNoise, double Denominator, NoiseKind Noise = NoiseKind.DiscreteGaussian);
 
 /// <summary>Specifies which party adds the noise for client-level differential privacy.</summary>
-public enum PrivacyMechanism
+internal enum PrivacyMechanism
 {
     None,
 
@@ -28,7 +28,7 @@ public enum PrivacyMechanism
 }
 
 /// <summary>The discrete distribution from which the noise on sums is drawn.</summary>
-public enum NoiseKind
+internal enum NoiseKind
 {
     DiscreteGaussian,
 
@@ -47,7 +47,7 @@ public enum NoiseKind
 /// <param name="SamplingRate">The sampling rate q used for privacy accounting.</param>
 /// <param name="ClipNorm">The clip bound C of this round.</param>
 /// <param name="NextClipNorm">The clip bound C of the next round.</param>
-public sealed record PrivacyCharge(
+internal sealed record PrivacyCharge(
     PrivacyMechanism Mechanism,
     string Population,
     long LedgerVersion,

@@ -5,7 +5,7 @@ namespace FedActors.Core.Policy;
 /// <summary>The description of a run. It is included in each task, so that a site can decide whether to take part.</summary>
 /// <param name="UploadsMin">The minimum number of updates required to release a round's result.</param>
 /// <param name="Privacy">The run's differential privacy guarantee; null if there is none.</param>
-public sealed record RunTerms(
+internal sealed record RunTerms(
     [property: JsonPropertyName("run"), MaxLength(RunTerms.RunIdLengthMax)] string RunId, int Cohort, int UploadsMin,
     [property: JsonPropertyOrder(1)] PrivacyTerms? Privacy, ReceiptDemand Receipts)
 {
@@ -15,7 +15,7 @@ public sealed record RunTerms(
 /// <summary>A run's differential privacy guarantee, as stated in a task.</summary>
 /// <param name="NoiseMultiplier">The noise multiplier z: the noise's standard deviation divided by the sensitivity.</param>
 /// <param name="PopulationSize">The number of sites in the population.</param>
-public sealed record PrivacyTerms(
+internal sealed record PrivacyTerms(
     PrivacyUnit Unit,
     PrivacyMechanism Mechanism,
     [property: Range(double.Epsilon, double.MaxValue)] double ClipNorm,
@@ -25,7 +25,7 @@ public sealed record PrivacyTerms(
     [property: JsonPropertyName("population"), Range(1, int.MaxValue)] int PopulationSize);
 
 /// <summary>The unit that differential privacy protects.</summary>
-public enum PrivacyUnit
+internal enum PrivacyUnit
 {
     None,
     Example,

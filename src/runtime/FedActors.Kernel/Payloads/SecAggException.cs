@@ -6,7 +6,7 @@ namespace FedActors.Core.SecureAggregation;
 /// Thrown when a secure aggregation message or setting is refused. The exception names the violated rule and gives the details.
 /// The party that throws it has not changed its state or revealed anything.
 /// </summary>
-public sealed class SecAggException(SecAggRule rule, string found) : Exception($"secure aggregation, rule {rule}: {found}")
+internal sealed class SecAggException(SecAggRule rule, string found) : Exception($"secure aggregation, rule {rule}: {found}")
 {
     public SecAggRule Rule => rule;
 
@@ -15,7 +15,7 @@ public sealed class SecAggException(SecAggRule rule, string found) : Exception($
 }
 
 /// <summary>The rules of secure aggregation that a message or a setting can violate.</summary>
-public enum SecAggRule
+internal enum SecAggRule
 {
     Setting,
 

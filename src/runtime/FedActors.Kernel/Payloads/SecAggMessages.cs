@@ -4,7 +4,7 @@ namespace FedActors.Core.SecureAggregation;
 /// The aggregator's request in a stage of secure aggregation. Stage 0 has no such request, because the training task starts
 /// that stage.
 /// </summary>
-public abstract record SecAggAsk
+internal abstract record SecAggAsk
 {
     private SecAggAsk()
     {
@@ -38,7 +38,7 @@ public abstract record SecAggAsk
 }
 
 /// <summary>A client's reply in a stage of secure aggregation.</summary>
-public abstract record SecAggReply
+internal abstract record SecAggReply
 {
     private SecAggReply()
     {
@@ -72,7 +72,7 @@ public abstract record SecAggReply
 }
 
 /// <summary>The stage of a secure aggregation round. Stages occur in this order and are never repeated.</summary>
-public enum SecAggStage
+internal enum SecAggStage
 {
     Advertising,
     Sharing,
@@ -93,7 +93,7 @@ public enum SecAggStage
 /// <param name="SumKey">
 /// The client's Paillier public key, under which sums are encrypted; null if the client is not a key holder.
 /// </param>
-public sealed record KeyAdvertisement(
+internal sealed record KeyAdvertisement(
     Sha256Digest Context, int Slot, AgreementPoint ShareKey, AgreementPoint MaskKey, byte[] Signature, PaillierPublicKey? SumKey = null);
 
 /// <summary>
@@ -101,7 +101,7 @@ public sealed record KeyAdvertisement(
 /// graph is derived from them.
 /// </summary>
 /// <param name="Advertised">The clients' signed public keys, in ascending slot order.</param>
-public sealed record NeighbourKeys(Sha256Digest Context, IReadOnlyList<KeyAdvertisement> Advertised);
+internal sealed record NeighbourKeys(Sha256Digest Context, IReadOnlyList<KeyAdvertisement> Advertised);
 
 /// <summary>Stage 1, client to server: the shares of the client's two secrets, encrypted for each neighbour.</summary>
 /// <param name="Cohort">The digest of the key list that the client received.</param>
@@ -109,18 +109,18 @@ public sealed record NeighbourKeys(Sha256Digest Context, IReadOnlyList<KeyAdvert
 /// The digest of the client's self-mask secret, which is used to detect an incorrectly reconstructed secret.
 /// </param>
 /// <param name="Shares">One share per neighbour, in ascending slot order.</param>
-public sealed record SealedShares(
+internal sealed record SealedShares(
     Sha256Digest Context, Sha256Digest Cohort, int Slot, Sha256Digest SelfMask, IReadOnlyList<SealedShare> Shares);
 
 /// <summary>Stage 2, server to client: the secret shares that the client's neighbours encrypted for it.</summary>
 /// <param name="Shares">The shares, identified by sender, in ascending slot order.</param>
-public sealed record ShareInbox(Sha256Digest Context, IReadOnlyList<SealedShare> Shares);
+internal sealed record ShareInbox(Sha256Digest Context, IReadOnlyList<SealedShare> Shares);
 
 /// <summary>
 /// Stage 3, server to every survivor: the list of survivors, that is, the clients whose updates are in the sum.
 /// </summary>
 /// <param name="Survivors">The slots of the clients whose updates are in the sum, in ascending order.</param>
-public sealed record SurvivorList(Sha256Digest Context, IReadOnlyList<int> Survivors)
+internal sealed record SurvivorList(Sha256Digest Context, IReadOnlyList<int> Survivors)
 {
     /// <summary>Each survivor's <c>UpdateNote.InputTag</c>; null unless every survivor has sent one.</summary>
     internal IReadOnlyList<byte[]>? Tags { get; init; }
@@ -130,7 +130,7 @@ public sealed record SurvivorList(Sha256Digest Context, IReadOnlyList<int> Survi
 /// Stage 3, client to server: the client's signature on the survivor list. The client will reveal shares for this list only.
 /// </summary>
 /// <param name="Signature">The site's signature over the protocol parameters, the cohort and the survivor list.</param>
-public sealed record SurvivorSignature(Sha256Digest Context, int Slot, byte[] Signature);
+internal sealed record SurvivorSignature(Sha256Digest Context, int Slot, byte[] Signature);
 
 /// <summary>
 /// Stage 4, server to client: the shares that the server requests, and other clients' signatures of the survivor list.
@@ -143,7 +143,7 @@ public sealed record SurvivorSignature(Sha256Digest Context, int Slot, byte[] Si
 /// <param name="Sum">
 /// The sum encrypted under this client's key, <see cref="SecAggSetting.SumLength"/> bytes long; null if updates are masked.
 /// </param>
-public sealed record UnmaskRequest(
+internal sealed record UnmaskRequest(
     Sha256Digest Context, IReadOnlyList<int> Alive, IReadOnlyList<int> Dropped, IReadOnlyList<SurvivorSignature> Signatures, byte[]? Sum = null);
 
 /// <summary>
@@ -153,12 +153,12 @@ public sealed record UnmaskRequest(
 /// <param name="Alive">Shares of the survivors' self-masks.</param>
 /// <param name="Dropped">Shares of the mask keys of the clients that dropped out.</param>
 /// <param name="Sum">This client's decrypted share of the sum, eight bytes per element; null if updates are masked.</param>
-public sealed record RevealedShares(
+internal sealed record RevealedShares(
     Sha256Digest Context, int Slot, IReadOnlyList<RevealedShare> Alive, IReadOnlyList<RevealedShare> Dropped, byte[]? Sum = null);
 
 /// <summary>An unencrypted share of one of a client's secrets.</summary>
 /// <param name="Owner">The slot of the client that owns the secret.</param>
-public sealed record RevealedShare(int Owner, byte[] Bytes)
+internal sealed record RevealedShare(int Owner, byte[] Bytes)
 {
     internal const int Length = 32;
 }
@@ -171,7 +171,7 @@ public sealed record RevealedShare(int Owner, byte[] Bytes)
 /// The peer's slot: the receiver when sent to the server, and the sender when forwarded to the neighbour.
 /// </param>
 /// <param name="Bytes">The ciphertext and a 16-byte tag, <see cref="Length"/> bytes in total.</param>
-public sealed record SealedShare(int Slot, byte[] Bytes)
+internal sealed record SealedShare(int Slot, byte[] Bytes)
 {
     public const int Length = (2 * RevealedShare.Length) + 16;
 }

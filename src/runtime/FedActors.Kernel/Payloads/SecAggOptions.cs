@@ -1,7 +1,7 @@
 namespace FedActors.Core.SecureAggregation;
 
 /// <summary>A run's secure aggregation options.</summary>
-public sealed record SecAggOptions
+internal sealed record SecAggOptions
 {
     /// <summary>The width of each element of a masked update, in bits. An element takes four bytes, like a float32.</summary>
     public const int RingBits = 32;
@@ -59,7 +59,7 @@ public sealed record SecAggOptions
 }
 
 /// <summary>The secure aggregation protocol.</summary>
-public enum SecAggKind
+internal enum SecAggKind
 {
     /// <summary>Every client shares secrets with every other client (Bonawitz et al. 2017).</summary>
     Secagg,
@@ -85,11 +85,11 @@ public enum SecAggKind
 /// The standard deviation of the noise that the client adds to the count of unclipped updates; null if unclipped updates are
 /// not counted.
 /// </param>
-public sealed record MaskedTask(
+internal sealed record MaskedTask(
     SecAggSetting Setting, long? NoiseDeviation, NoiseKind Noise = NoiseKind.DiscreteGaussian, long? CountDeviation = null);
 
 /// <summary>
 /// Adds a client's share of distributed privacy noise to a chunk of its quantised update, before masking. The delegate is
 /// called for each chunk in order, and never for the weight element.
 /// </summary>
-public delegate void RingNoise(Span<long> values);
+internal delegate void RingNoise(Span<long> values);

@@ -6,7 +6,7 @@ namespace FedActors.Core.SecureAggregation;
 /// The parameters shared by all parties in one attempt at a round. Every key, encrypted share and signature is bound to the
 /// digest of these parameters, so the server cannot give clients different parameters or replay shares from another round.
 /// </summary>
-public sealed record SecAggSetting
+internal sealed record SecAggSetting
 {
     /// <summary>
     /// The minimum cohort size. With two clients, each could subtract its own update from the sum and learn the other's.

@@ -2,7 +2,7 @@ namespace FedActors.Core.Policy;
 
 /// <summary>The kinds of information, other than the update, that a site may disclose.</summary>
 [Flags]
-public enum SiteMetrics
+internal enum SiteMetrics
 {
     None = 0,
     TrainLoss = 1,

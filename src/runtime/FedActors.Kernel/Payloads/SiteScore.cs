@@ -2,4 +2,4 @@ namespace FedActors.Core.Metrics;
 
 /// <summary>The score of the received model on a site's held-out examples.</summary>
 /// <param name="By">The measure that the task requested.</param>
-public sealed record SiteScore(ModelMeasure By, double Value);
+internal sealed record SiteScore(ModelMeasure By, double Value);

@@ -24,7 +24,7 @@ public sealed record UpdateBound
 }
 
 /// <summary>A site's answer to an <see cref="UpdateBound"/>.</summary>
-public sealed record UpdateCheck
+internal sealed record UpdateCheck
 {
     internal const double SizeMax = 48;
 

@@ -4,7 +4,7 @@ namespace FedActors.Core.Randomness;
 /// The purpose of a random stream. Streams with different purposes are independent, so changing how one stream is used does not
 /// affect the others.
 /// </summary>
-public enum RandomPurpose
+internal enum RandomPurpose
 {
     ModelInitialisation = 1,
     Selection = 2,

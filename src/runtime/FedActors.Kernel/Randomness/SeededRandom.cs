@@ -9,7 +9,7 @@ namespace FedActors.Core.Randomness;
 /// The 128-bit counter holds (block index, round, slot) and the 64-bit key holds the random seed and the purpose, so streams
 /// cannot overlap.
 /// </remarks>
-public sealed class SeededRandom
+internal sealed class SeededRandom
 {
     private readonly uint _key0, _key1, _round, _slot;
     private Block _block;

@@ -14,7 +14,7 @@ namespace FedActors.Core.Rounds;
 /// The model version that the update was trained for. Set only if the update was deferred so that it could be masked together
 /// with other updates; otherwise null.
 /// </param>
-public sealed record AcceptedUpdate(
+internal sealed record AcceptedUpdate(
     TaskKey Key,
     ClientId Client,
     Incarnation Incarnation,

@@ -1,7 +1,7 @@
 namespace FedActors.Core.Rounds;
 
 /// <summary>The result of appending a record to the journal.</summary>
-public enum CommitOutcome
+internal enum CommitOutcome
 {
     /// <summary>The record is durable. This is also the result if an identical record was already stored.</summary>
     Committed,

@@ -77,6 +77,7 @@ internal static class ReceiptJson
 /// <summary>The JSON form of a site's receipt.</summary>
 internal sealed record ReceiptText<TCertificate>(
     string Run, RoundNumber Round, int Attempt, int Slot, ClientId Client, Sha256Digest Model, Sha256Digest Body, long Examples, Guid Nonce, TCertificate Certificate, byte[] Signature)
+    where TCertificate : notnull
 {
     public static ReceiptText<TCertificate> Of(SignedReceipt signed, TCertificate certificate)
     {
@@ -89,7 +90,8 @@ internal sealed record ReceiptText<TCertificate>(
         new ReceiptSeal(Nonce, Model, ReceiptJson.Bounded(certificate, ReceiptSeal.CertificateBytesMax), ReceiptJson.Bounded(Signature, ReceiptSeal.SignatureBytesMax)));
 }
 
-internal sealed record RoundText<TCertificate>(int Format, IReadOnlyList<ReceiptText<TCertificate>> Receipts);
+internal sealed record RoundText<TCertificate>(int Format, IReadOnlyList<ReceiptText<TCertificate>> Receipts)
+    where TCertificate : notnull;
 
 internal sealed record CountersignedText(
     int Format, ReceiptText<byte[]> Receipt, RoundNumber Round, Sha256Digest Record, Sha256Digest Root, int Index, int Count, IReadOnlyList<Sha256Digest> Path, byte[] Certificate, byte[] Signature);

@@ -7,7 +7,7 @@ namespace FedActors.Core.Rounds;
 /// <param name="CreatedAt">
 /// The time at which the run was first opened, by the store's clock. The value passed in when opening a run is ignored.
 /// </param>
-public sealed record RegisteredRun(
+internal sealed record RegisteredRun(
     string RunId, Sha256Digest Configuration, string Settings, Sha256Digest InitialModel, RunWish Wish, DateTimeOffset CreatedAt)
 {
     /// <summary>Whether the run has started, that is, a seed node has become its leader and created its initial model.</summary>

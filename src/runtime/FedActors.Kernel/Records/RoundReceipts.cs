@@ -3,7 +3,7 @@ using System.Collections;
 namespace FedActors.Core.Receipts;
 
 /// <summary>The receipts covered by a round's record, in record order, and their Merkle tree.</summary>
-public sealed class RoundReceipts : IReadOnlyList<SignedReceipt>
+internal sealed class RoundReceipts : IReadOnlyList<SignedReceipt>
 {
     private readonly IReadOnlyList<SignedReceipt> _receipts;
     private readonly Sha256Digest[] _leaves;

@@ -4,7 +4,7 @@ namespace FedActors.Core.Rounds;
 /// A committed round, with everything needed to audit it, chained to the previous record by SHA-256. The record is written to
 /// the journal in one fenced append. A round without a record has no effect.
 /// </summary>
-public sealed record RoundRecord
+internal sealed record RoundRecord
 {
     /// <summary>The format version of newly written records.</summary>
     public const int FormatLast = 2;

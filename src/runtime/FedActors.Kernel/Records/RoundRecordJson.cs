@@ -4,7 +4,7 @@ namespace FedActors.Core.Rounds;
 /// The canonical JSON of a round record: properties in declaration order, no white space, and numbers in their shortest exact
 /// form.
 /// </summary>
-public static class RoundRecordJson
+internal static class RoundRecordJson
 {
     /// <summary>Writes the record as UTF-8.</summary>
     public static byte[] Write(RoundRecord record) => JsonSerializer.SerializeToUtf8Bytes(record, RecordTypes.Default.RoundRecord);

@@ -1,7 +1,7 @@
 namespace FedActors.Core.Rounds;
 
 /// <summary>The desired state of a run, as set by an operator.</summary>
-public enum RunWish
+internal enum RunWish
 {
     /// <summary>Keep running.</summary>
     Run,

@@ -3,7 +3,7 @@ namespace FedActors.Core.Edges;
 /// <summary>
 /// Stores the records of committed rounds. The journal, not the aggregator, enforces that only the current leader can commit.
 /// </summary>
-public interface IRoundJournal
+internal interface IRoundJournal
 {
     /// <summary>
     /// Appends a record if the lease is held at the record's epoch and the record's round directly follows the last round.
@@ -28,7 +28,7 @@ public interface IRoundJournal
 /// Stores a region's last closed round before the region's sum is sent to the parent run. After a failover, the new leader
 /// commits the stored round unchanged if the parent run reports that it counted the sum.
 /// </summary>
-public interface IClosedRounds
+internal interface IClosedRounds
 {
     /// <summary>
     /// Stores the record of a round whose resulting model is not known yet, replacing the previously stored record. The lease
@@ -44,7 +44,7 @@ public interface IClosedRounds
 /// The privacy ledger: an append-only store that records, for each population, the privacy cost of every noisy result that is
 /// released.
 /// </summary>
-public interface IPrivacyLedgerStore
+internal interface IPrivacyLedgerStore
 {
     /// <summary>
     /// Appends an entry if the lease is held at the entry's epoch and the entry's version directly follows the population's
@@ -60,7 +60,7 @@ public interface IPrivacyLedgerStore
 /// Stores the receipts of committed rounds, keyed by the Merkle root in the round's record. Receipts are written before the
 /// record, so a record never refers to missing receipts. Orphaned receipts are harmless. Thread-safe.
 /// </summary>
-public interface IReceiptStore
+internal interface IReceiptStore
 {
     /// <summary>Stores the receipts of a round that is about to be committed. Idempotent.</summary>
     void Keep(string runId, RoundNumber round, Sha256Digest root, IReadOnlyList<SignedReceipt> receipts);
@@ -70,7 +70,7 @@ public interface IReceiptStore
 }
 
 /// <summary>The registry of runs and their desired states, shared by all seed nodes.</summary>
-public interface IRunRegistry
+internal interface IRunRegistry
 {
     /// <summary>
     /// Registers a run if it is new, and returns its stored entry. An existing run keeps its original configuration.
@@ -104,7 +104,7 @@ public interface IRunRegistry
 /// The registry of all sites that have ever joined, shared by all seed nodes. It maps each site's name to the site's number and
 /// counts the site's incarnations.
 /// </summary>
-public interface ISiteRegistry
+internal interface ISiteRegistry
 {
     /// <summary>
     /// Records that a site's process has connected. A new process is assigned the next incarnation number; a reconnecting
@@ -127,7 +127,7 @@ public interface ISiteRegistry
 /// The federation's single lease, which determines the leader. Only the store's clock is used, so clock skew between seed nodes
 /// is harmless. If a call throws, its outcome is unknown; claiming again is safe and resolves the outcome.
 /// </summary>
-public interface ILeaseStore
+internal interface ILeaseStore
 {
     /// <summary>
     /// Acquires the lease if it is free, has expired, or is held at the epoch that the claim asks to take over. Renews the

@@ -5,4 +5,4 @@ namespace FedActors.Core.Rounds;
 /// <param name="BatchSize">
 /// The slot's batch size, if it was smaller than the batch size of the other slots; otherwise null.
 /// </param>
-public readonly record struct SizedSlot(int Slot, int StepsMax, int? BatchSize = null);
+internal readonly record struct SizedSlot(int Slot, int StepsMax, int? BatchSize = null);

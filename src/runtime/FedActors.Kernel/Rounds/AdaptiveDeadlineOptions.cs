@@ -4,7 +4,7 @@ namespace FedActors.Core.Rounds;
 /// Options for deriving a round's deadline from the durations of recent updates. The result lies between <see cref="AtLeast"/>
 /// and the run's configured deadline.
 /// </summary>
-public sealed record AdaptiveDeadlineOptions
+internal sealed record AdaptiveDeadlineOptions
 {
     /// <summary>Whether the deadline adapts. If false, every round uses the run's deadline.</summary>
     public bool Enabled { get; init; }

@@ -1,7 +1,7 @@
 namespace FedActors.Core.Rounds;
 
 /// <summary>The outcome of validating an update and adding it to the sum.</summary>
-public enum AdmissionOutcome
+internal enum AdmissionOutcome
 {
     /// <summary>The update was added to the sum.</summary>
     Added,

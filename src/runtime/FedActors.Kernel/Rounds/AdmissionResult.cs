@@ -3,7 +3,7 @@ namespace FedActors.Core.Rounds;
 /// <summary>The outcome of validating an update and adding it to the sum, with the reason for a refusal.</summary>
 /// <param name="Kind">Whether the update was added, refused or missing.</param>
 /// <param name="Detail">For a refusal, a description of the invalid value and the allowed values.</param>
-public sealed record AdmissionResult(AdmissionOutcome Kind, string? Detail = null)
+internal sealed record AdmissionResult(AdmissionOutcome Kind, string? Detail = null)
 {
     /// <summary>The result for an update that was added to the sum.</summary>
     public static AdmissionResult Added { get; } = new(AdmissionOutcome.Added);

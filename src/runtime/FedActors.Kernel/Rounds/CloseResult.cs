@@ -16,7 +16,7 @@ namespace FedActors.Core.Rounds;
 /// <param name="Measure">
 /// The new model's value of the metric that selects the best model, if the aggregator measured it; otherwise null.
 /// </param>
-public sealed record CloseResult(
+internal sealed record CloseResult(
     Sha256Digest NextModel, Sha256Digest SumDigest, double UpdateNorm, Evaluation? Evaluation, double? NextClipNorm = null, Sha256Digest? ServerVectors = null,
     double? Measure = null)
 {

@@ -8,7 +8,7 @@ namespace FedActors.Core.Rounds;
 /// <param name="Key">The key of the update's task. The task belongs to an earlier round if the update arrived late.</param>
 /// <param name="Body">The digest of the uploaded update body.</param>
 /// <param name="Weight">The update's integer weight in the sum.</param>
-public sealed record FoldOrder(RoundNumber Into, int Attempt, TaskKey Key, ClientId Client, Sha256Digest Body, long Weight)
+internal sealed record FoldOrder(RoundNumber Into, int Attempt, TaskKey Key, ClientId Client, Sha256Digest Body, long Weight)
 {
     /// <summary>The update's receipt, not yet verified; null if there is none or receipts are disabled.</summary>
     public SignedReceipt? Receipt { get; init; }

@@ -4,7 +4,7 @@ namespace FedActors.Core.Rounds;
 /// Supplies an aggregation method's update weights and value bounds. A round uses them to choose a fixed-point scale at which
 /// the sum cannot overflow.
 /// </summary>
-public interface IUpdateWeighting
+internal interface IUpdateWeighting
 {
     /// <summary>The aggregation method's name, as written to round records.</summary>
     string Name { get; }

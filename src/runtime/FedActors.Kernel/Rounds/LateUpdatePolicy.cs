@@ -3,7 +3,7 @@ namespace FedActors.Core.Rounds;
 /// <summary>
 /// How to handle an update that arrives after its round has closed. The sender receives an answer under either policy.
 /// </summary>
-public enum LateUpdatePolicy
+internal enum LateUpdatePolicy
 {
     /// <summary>The update is refused, and the straggler's task is cancelled as soon as its round closes.</summary>
     Refuse,

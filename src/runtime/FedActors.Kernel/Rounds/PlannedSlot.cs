@@ -13,7 +13,7 @@ namespace FedActors.Core.Rounds;
 /// The last committed round that includes an update from this client; null if the client does not need this information.
 /// </param>
 /// <param name="Region">The number of sites in the region and their weights; null for a single site.</param>
-public readonly record struct PlannedSlot(
+internal readonly record struct PlannedSlot(
     ClientId Client, Incarnation Incarnation, long ExamplesMax, LocalTraining? Local = null, SlotBudget? Budget = null,
     DeferredUpdate? Deferred = null,
     RoundNumber? LastCounted = null, RegionSize? Region = null)

@@ -1,7 +1,7 @@
 namespace FedActors.Core.Rounds;
 
 /// <summary>An action that a run's state machines request from their host. Effects are performed in order.</summary>
-public abstract record RoundEffect
+internal abstract record RoundEffect
 {
     private protected RoundEffect()
     {

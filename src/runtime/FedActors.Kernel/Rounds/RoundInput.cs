@@ -1,7 +1,7 @@
 namespace FedActors.Core.Rounds;
 
 /// <summary>An input to one attempt at a round.</summary>
-public abstract record RoundInput
+internal abstract record RoundInput
 {
     private protected RoundInput()
     {

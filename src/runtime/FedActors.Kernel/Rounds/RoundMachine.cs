@@ -5,7 +5,7 @@ namespace FedActors.Core.Rounds;
 /// deadline passes, close, and commit. The entry point is <see cref="Begin"/>. The machine is pure, with no clock, socket or
 /// randomness; the host performs the effects that it emits.
 /// </summary>
-public sealed class RoundMachine
+internal sealed class RoundMachine
 {
     private readonly RoundSetting _setting;
     private readonly ISumSteps _sum;

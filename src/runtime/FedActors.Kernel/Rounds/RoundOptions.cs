@@ -4,7 +4,7 @@ namespace FedActors.Core.Rounds;
 /// The kernel's settings for a run: the number of rounds, the participants and the timeouts. A derived record adds the settings
 /// for a specific kind of run, such as training, and customises the kernel by overriding the virtual members declared last.
 /// </summary>
-public record RoundOptions
+internal record RoundOptions
 {
     // The upper limit for duration settings, because .NET timers cannot exceed 49 days.
     private static readonly TimeSpan WaitMax = TimeSpan.FromDays(40);

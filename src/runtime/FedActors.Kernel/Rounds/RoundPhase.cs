@@ -1,7 +1,7 @@
 namespace FedActors.Core.Rounds;
 
 /// <summary>The phase of an attempt at a round.</summary>
-public enum RoundPhase
+internal enum RoundPhase
 {
     /// <summary>Clients are training, and updates are accepted.</summary>
     Collecting,

@@ -1,7 +1,7 @@
 namespace FedActors.Core.Rounds;
 
 /// <summary>The plan of one attempt at a round. After the round starts, the plan changes only if a client restarts.</summary>
-public sealed record RoundPlan
+internal sealed record RoundPlan
 {
     /// <summary>The round number, starting at 1.</summary>
     public required RoundNumber Round { get; init; }

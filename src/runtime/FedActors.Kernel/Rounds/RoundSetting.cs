@@ -4,7 +4,7 @@ namespace FedActors.Core.Rounds;
 /// <param name="Strategy">Determines the weight of each update.</param>
 /// <param name="Epoch">This aggregator's fencing token.</param>
 /// <param name="Previous">Hash of the last committed record.</param>
-public sealed record RoundSetting(
+internal sealed record RoundSetting(
     RoundOptions Options,
     IUpdateWeighting Strategy,
     Epoch Epoch,

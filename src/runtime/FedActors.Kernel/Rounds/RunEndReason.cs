@@ -1,7 +1,7 @@
 namespace FedActors.Core.Rounds;
 
 /// <summary>Why a run ended.</summary>
-public enum RunEndReason
+internal enum RunEndReason
 {
     /// <summary>All rounds are committed.</summary>
     RoundsDone,

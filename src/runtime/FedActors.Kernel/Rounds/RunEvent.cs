@@ -3,7 +3,7 @@ namespace FedActors.Core.Rounds;
 /// <summary>
 /// An event for a run's observers, such as progress displays, logs and reports. Losing an event does not affect the run.
 /// </summary>
-public abstract record RunEvent
+internal abstract record RunEvent
 {
     private RunEvent()
     {

@@ -1,7 +1,7 @@
 namespace FedActors.Core.Rounds;
 
 /// <summary>An input to a run's state machine.</summary>
-public abstract record RunInput
+internal abstract record RunInput
 {
     private protected RunInput()
     {

@@ -1,7 +1,7 @@
 namespace FedActors.Core.Rounds;
 
 /// <summary>The timers of a run.</summary>
-public enum RunTimer
+internal enum RunTimer
 {
     /// <summary>When this timer fires, the open round stops waiting for stragglers.</summary>
     Deadline,

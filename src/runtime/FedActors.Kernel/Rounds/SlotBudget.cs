@@ -7,7 +7,7 @@ namespace FedActors.Core.Rounds;
 /// <param name="LinkSeconds">
 /// The transfer time for the model and the update, estimated from the client's measured speeds; 0 if unknown.
 /// </param>
-public readonly record struct SlotBudget(Instant TrainUntil, double LinkSeconds)
+internal readonly record struct SlotBudget(Instant TrainUntil, double LinkSeconds)
 {
     /// <inheritdoc cref="ClientMessage.TrainTask.StepsExpected"/>
     internal int? StepsExpected { get; init; }

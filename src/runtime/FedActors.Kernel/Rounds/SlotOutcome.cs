@@ -1,7 +1,7 @@
 namespace FedActors.Core.Rounds;
 
 /// <summary>The state or final outcome of one slot in a round.</summary>
-public enum SlotOutcome
+internal enum SlotOutcome
 {
     /// <summary>The task has been sent but not yet acknowledged.</summary>
     Asked,

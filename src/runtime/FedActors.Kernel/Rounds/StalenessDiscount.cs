@@ -8,7 +8,7 @@ namespace FedActors.Core.Rounds;
 /// functions. The polynomial with a = 1/2 is also used by J. Nguyen et al., "Federated learning with buffered asynchronous
 /// aggregation" (FedBuff), AISTATS 2022.
 /// </remarks>
-public sealed record StalenessDiscount
+internal sealed record StalenessDiscount
 {
     /// <summary>The discount function.</summary>
     public StalenessFunction Function { get; init; } = StalenessFunction.Polynomial;

@@ -1,7 +1,7 @@
 namespace FedActors.Core.Rounds;
 
 /// <summary>The function by which an update's weight decreases with its staleness.</summary>
-public enum StalenessFunction
+internal enum StalenessFunction
 {
     /// <summary>No discount.</summary>
     Constant,

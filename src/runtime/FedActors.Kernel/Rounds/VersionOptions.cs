@@ -10,7 +10,7 @@ namespace FedActors.Core.Rounds;
 /// are integers in units of 2^-28, so that sums stay exact; a site trains from each version at most once, because training
 /// again would give the same update.
 /// </remarks>
-public sealed record VersionOptions
+internal sealed record VersionOptions
 {
     /// <summary>
     /// The weight of an update with no staleness discount. This is the largest power of two that is a valid weight.

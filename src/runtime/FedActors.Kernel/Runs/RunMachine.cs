@@ -5,7 +5,7 @@ namespace FedActors.Core.Rounds;
 /// run. The entry point is <see cref="Step"/>. It is pure, like the <see cref="RoundMachine"/> that it drives. The run's
 /// <see cref="Schedule"/> decides when a round starts and which members take part.
 /// </summary>
-public sealed class RunMachine
+internal sealed class RunMachine
 {
     private readonly Schedule _schedule;
     private readonly SumLimits _limits;

@@ -3,7 +3,7 @@ using System.Diagnostics.CodeAnalysis;
 namespace FedActors.Core.Selection;
 
 /// <summary>Selects the clients that take part in a round.</summary>
-public interface ICohortSampler
+internal interface ICohortSampler
 {
     /// <summary>Selects distinct clients. The result must depend only on the arguments.</summary>
     /// <param name="available">The available clients, in ascending order.</param>
@@ -13,7 +13,7 @@ public interface ICohortSampler
 
 /// <summary>The information that a sampler may use to select a cohort.</summary>
 /// <param name="Attempt">The attempt number. A retry selects a new cohort.</param>
-public sealed record CohortDraw(ulong Seed, RoundNumber Round, int Attempt)
+internal sealed record CohortDraw(ulong Seed, RoundNumber Round, int Attempt)
 {
     /// <summary>
     /// Each site's participation history from the committed rounds. The history is kept only if

@@ -1,6 +1,6 @@
 namespace FedActors.Core.Selection;
 
-public sealed record OortOptions
+internal sealed record OortOptions
 {
     /// <summary>
     /// The exploration factor (epsilon in the Oort paper): the fraction of the first cohort that is reserved for sites that

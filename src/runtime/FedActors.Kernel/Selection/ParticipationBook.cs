@@ -4,7 +4,7 @@ namespace FedActors.Core.Selection;
 /// The participation history of a run's sites. It is derived only from the committed records, so a new leader selects the same
 /// cohorts as its predecessor would have.
 /// </summary>
-public sealed class ParticipationBook
+internal sealed class ParticipationBook
 {
     // The number of records read per batch, so that a long journal is never entirely in memory.
     private const int ReadAtOnce = 256;
@@ -126,7 +126,7 @@ public sealed class ParticipationBook
 }
 
 /// <summary>One site's history in the committed rounds of a run. All values are zero until the site is first selected.</summary>
-public readonly record struct Participation
+internal readonly record struct Participation
 {
     public int Asked { get; init; }
 

@@ -1,6 +1,6 @@
 namespace FedActors.Core.Selection;
 
-public sealed record SelectionOptions
+internal sealed record SelectionOptions
 {
     public SelectionKind Kind { get; init; }
 
@@ -29,7 +29,7 @@ public sealed record SelectionOptions
 }
 
 /// <summary>The method that selects a round's cohort.</summary>
-public enum SelectionKind
+internal enum SelectionKind
 {
     /// <summary>Poisson sampling if the run uses client-level privacy with central noise; otherwise uniform sampling.</summary>
     Auto,

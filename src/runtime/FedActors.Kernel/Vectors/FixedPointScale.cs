@@ -12,7 +12,7 @@ namespace FedActors.Core.Vectors;
 /// most W, and <see cref="ErrorBound"/> holds for any round. Reading the mean as float64 adds a relative error of at most 2^-52
 /// (one conversion and one division).
 /// </remarks>
-public readonly record struct FixedPointScale
+internal readonly record struct FixedPointScale
 {
     /// <summary>
     /// The exclusive bound on weights, so that a float32 value times a weight is exact in float64 (24 + 29 = 53 bits).

@@ -3,7 +3,7 @@ namespace FedActors.Core.Edges;
 /// <summary>
 /// Runs independent parts of a computation in parallel. The result never depends on which thread runs a part, or when.
 /// </summary>
-public interface IRangeRunner
+internal interface IRangeRunner
 {
     int Width { get; }
 

@@ -4,7 +4,7 @@ namespace FedActors.Core.Edges;
 /// An update that is read in chunks because it is too large for memory, such as a stored body or a generated vector. Every read
 /// must return the same values, because a refused update is read again to subtract it from the sum.
 /// </summary>
-public interface IUpdateSource
+internal interface IUpdateSource
 {
     int Length { get; }
 

@@ -1,7 +1,7 @@
 namespace FedActors.Core.Vectors;
 
 /// <summary>A model's parameters: one flat float32 vector, and the layout of the named tensors within it.</summary>
-public sealed class ModelVector
+internal sealed class ModelVector
 {
     private readonly Memory<float> _values;
 

@@ -8,7 +8,7 @@ namespace FedActors.Core.Privacy.Accounting;
 /// Adjacency is always adding or removing one unit (a client or an example). The noise multiplier is the standard deviation of
 /// the noise on a sum, divided by the maximum norm that one unit contributes to the sum.
 /// </remarks>
-public abstract record PrivacyEvent
+internal abstract record PrivacyEvent
 {
     private PrivacyEvent()
     {
@@ -66,7 +66,7 @@ internal static class Check
 }
 
 /// <summary>Computes the total privacy loss of a list of releases on the same data. Every result is an upper bound.</summary>
-public interface IPrivacyAccountant
+internal interface IPrivacyAccountant
 {
     /// <summary>The accountant's name in settings and reports: <c>rdp</c> or <c>pld</c>.</summary>
     string Name { get; }

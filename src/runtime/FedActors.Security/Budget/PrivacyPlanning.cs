@@ -1,7 +1,7 @@
 namespace FedActors.Core.Privacy;
 
 /// <summary>Derives the accountant and the noise level from a run's <see cref="ClientPrivacy"/>.</summary>
-public static class PrivacyPlanning
+internal static class PrivacyPlanning
 {
     public static PrivacyEvent.SampledGaussian Releases(this ClientPrivacy privacy, int cohort, long rounds) =>
         new(privacy.NoiseMultiplier, privacy.AccountedRate(cohort), rounds);

@@ -11,7 +11,7 @@ namespace FedActors.Core.SecureAggregation;
 /// figure 4, in the variant for an actively malicious server. In addition, the signatures cover the model's digest and all
 /// sizes (D. Pasquini et al., "Eluding secure aggregation", CCS 2022).
 /// </remarks>
-public abstract class CohortClient : IDisposable
+internal abstract class CohortClient : IDisposable
 {
     private readonly Sha256Digest _context;
     private readonly ISiteSigner _signer;

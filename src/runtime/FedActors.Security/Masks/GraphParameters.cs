@@ -8,7 +8,7 @@ namespace FedActors.Core.SecureAggregation;
 /// fewer corrupt neighbours than the threshold, and the graph stays connected without corrupt and dropped clients. With
 /// probability 1 - 2^-eta, every client keeps enough surviving neighbours.
 /// </remarks>
-public readonly record struct GraphParameters(int Degree, int Threshold)
+internal readonly record struct GraphParameters(int Degree, int Threshold)
 {
     /// <summary>The default security parameter.</summary>
     public const int SigmaDefault = 40;

@@ -3,7 +3,7 @@ namespace FedActors.Core.SecureAggregation;
 /// <summary>
 /// Derives the graph, thresholds, ring and noise shares of an attempt from a run's <see cref="SecAggOptions"/>.
 /// </summary>
-public static class MaskPlanning
+internal static class MaskPlanning
 {
     // The headroom for noise, in standard deviations. Noise exceeds it once in 10^15 draws; the sum then wraps around, which
     // affects accuracy but not privacy.

@@ -3,7 +3,7 @@ using System.Numerics;
 namespace FedActors.Core.SecureAggregation;
 
 /// <summary>Packs numbers and encrypts them with a <see cref="PaillierPublicKey"/>. Thread-safe.</summary>
-public static class PaillierEncryption
+internal static class PaillierEncryption
 {
     // Building the table of powers takes longer than an encryption, so it is cached for the lifetime of the key.
     private static readonly ConditionalWeakTable<PaillierPublicKey, Powers> PowersOfKeys = [];

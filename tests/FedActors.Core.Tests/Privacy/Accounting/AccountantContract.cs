@@ -8,7 +8,7 @@ namespace FedActors.Core.Tests.Privacy.Accounting;
 /// <summary>Contract tests for every privacy accountant.</summary>
 public abstract class AccountantContract
 {
-    protected abstract IPrivacyAccountant Accountant { get; }
+    private protected abstract IPrivacyAccountant Accountant { get; }
 
     public static TheoryData<string> GoldenSettings() =>
         [.. Enumerable.Range(0, 12).Select(i => $"dp.accountant.{2 * i:00}")];
@@ -50,9 +50,9 @@ public abstract class AccountantContract
     public void Delta_outside_0_and_1_is_refused(double delta) =>
         Assert.Contains("above 0 and below 1", Assert.Throws<ArgumentOutOfRangeException>(() => Accountant.Epsilon([Sampled(1, 1, 1)], delta)).Message, StringComparison.Ordinal);
 
-    protected static PrivacyEvent Sampled(double noise, double rate, long count) => new PrivacyEvent.SampledGaussian(noise, rate, count);
+    private protected static PrivacyEvent Sampled(double noise, double rate, long count) => new PrivacyEvent.SampledGaussian(noise, rate, count);
 
-    protected static (PrivacyEvent[] Events, double Delta, JsonElement Expected) Golden(string id)
+    private protected static (PrivacyEvent[] Events, double Delta, JsonElement Expected) Golden(string id)
     {
         JsonElement golden = GoldenCases.Privacy(id), inputs = golden.GetProperty("inputs");
         return ([Sampled(inputs.GetProperty("noise_multiplier").GetDouble(), inputs.GetProperty("sampling_rate").GetDouble(), inputs.GetProperty("steps").GetInt64())],

@@ -6,7 +6,7 @@ namespace FedActors.Core.Tests.Privacy.Accounting;
 
 public sealed class PldAccountantTests : AccountantContract
 {
-    protected override IPrivacyAccountant Accountant { get; } = new PldAccountant();
+    private protected override IPrivacyAccountant Accountant { get; } = new PldAccountant();
 
     [Theory]
     [MemberData(nameof(GoldenSettings))]

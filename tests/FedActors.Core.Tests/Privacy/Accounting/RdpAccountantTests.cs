@@ -9,7 +9,7 @@ public sealed class RdpAccountantTests : AccountantContract
 {
     private static readonly double[] OpacusOrders = [.. Enumerable.Range(11, 99).Select(t => t / 10.0), .. Enumerable.Range(12, 52).Select(o => (double)o)];
 
-    protected override IPrivacyAccountant Accountant { get; } = new RdpAccountant();
+    private protected override IPrivacyAccountant Accountant { get; } = new RdpAccountant();
 
     [Theory]
     [MemberData(nameof(GoldenSettings))]
