@@ -243,7 +243,7 @@ class FlowerLogicTests(RunCase):
         self.serve()
         done = attempt("start", "--model", "app", "--set", PYTHON, "--wait", "--kit", "first/kits/operator")
         self.assertNotEqual(0, done.returncode)
-        self.assertIn("reads partition-id, which this site has not stated", " ".join((done.stdout + done.stderr).split()))
+        self.assertIn("reads partition-id, which this site has not stated", Path("up.log").read_text())
 
     def test_an_early_stop_may_also_end_the_evaluation(self) -> None:
         self.write(STOPS_BOTH % "")
