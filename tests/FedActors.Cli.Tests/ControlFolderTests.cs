@@ -46,12 +46,13 @@ public sealed class ControlFolderTests : IDisposable
     }
 
     [Fact]
-    public void The_order_of_an_ended_command_is_not_carried_out_but_that_of_an_earlier_release_is()
+    public void The_order_of_an_ended_command_is_not_carried_out_but_that_of_a_waiting_one_is()
     {
         var ending = new MessageSink((_, _) => throw new OperationCanceledException());
         Assert.Throws<OperationCanceledException>(() => _folder.Ask(Kill("ben"), ending));
         File.SetLastWriteTimeUtc(Assert.Single(ListOrders()), DateTime.UnixEpoch);
-        File.WriteAllText(_directory["control/earlier.order"], """{"Action":3,"Name":"anna"}""");
+        using var sender = new FileStream(_directory["control/own.sender"], FileMode.CreateNew, FileAccess.Write, FileShare.None);
+        File.WriteAllText(_directory["control/own.order"], """{"Action":3,"Name":"anna"}""");
         using var stop = new CancellationTokenSource(TimeSpan.FromMinutes(1));
         var obeyed = new List<NodeOrder>();
 

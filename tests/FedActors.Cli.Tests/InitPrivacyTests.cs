@@ -169,11 +169,13 @@ public sealed class InitPrivacyTests : IDisposable
         File.WriteAllLines(
             _directory["b.csv"], Draw("b", 1500).Select(line => line.Replace(',', ';').Replace('.', ',')), Encoding.Latin1);
 
-        CliOutcome init = Run(Confirmed);
+        CliOutcome unstated = Try(Confirmed), init = Run($"{Confirmed} --set-at b:data.csv.encoding=windows-1252");
 
+        Assert.Matches("b.csv: line 2 has bytes .* data.csv.encoding", unstated.Errors);
         Assert.DoesNotContain("count as missing", init.Errors);
-        Assert.Matches(
-            "(?s)encoding = \"Windows-1252\".*decimal = \",\"", File.ReadAllText(_directory["study/kits/b/node.conf"]));
+        string own = File.ReadAllText(_directory["study/kits/b/node.conf"]);
+        Assert.Matches("encoding ?= ?\"?windows-1252", own);
+        Assert.Contains("decimal = \",\"", own);
         Assert.DoesNotContain("encoding", File.ReadAllText(_directory["study/kits/a/node.conf"]));
     }
 

@@ -50,13 +50,16 @@ public sealed class StatusCommandTests
             RunText.OthersUnderWay(WithConcurrent(Leading.Run! with { Phase = RunPhase.Ended })));
     }
 
-    [Fact]
-    public void A_seed_of_an_earlier_release_is_not_asked_what_it_would_answer_for_another_run()
+    [Theory]
+    [InlineData(null, "Upgrade the seed nodes.")]
+    [InlineData(9, "Upgrade the seed nodes.")]
+    [InlineData(int.MaxValue, "Upgrade this program.")]
+    public void A_command_names_the_side_to_upgrade_if_the_seed_node_speaks_another_protocol(int? protocol, string advice)
     {
-        RunText.RequireKnown(Leading, "trial");
-        RunText.RequireKnown(WithConcurrent(Leading.Run!), "quick");
-        Assert.Contains(
-            "earlier release", Assert.Throws<Core.MalformedInputException>(() => RunText.RequireKnown(Leading, "quick")).Message, StringComparison.Ordinal);
+        var error = Assert.Throws<Core.MalformedInputException>(
+            () => Network.Wire.ProtocolVersion.RequireSame("seed-1", "fedactors 0.9.0", protocol));
+
+        Assert.EndsWith(advice, error.Message, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -33,8 +33,8 @@ public sealed partial class ExitTests
         [typeof(AggregatorMessage.TaskDeclined)] = "Excess IsSpent Key LacksExamples LacksMemory OpenedSums Reason",
         [typeof(AggregatorMessage.Secured)] = "Key Reply",
         [typeof(AggregatorMessage.UpdateReady)] = "Key Note",
-        [typeof(Capabilities)] = "AdaptsEncoding Classes Code Cores DownloadBytesPerSecond ExamplesPerClass HasApprovedEpochs "
-            + "MasksMetrics MemoryBytes OtherVersions PermitsChangedSites PermitsOwnSums RefusesChangedSites "
+        [typeof(Capabilities)] = "Classes Code Cores DownloadBytesPerSecond ExamplesPerClass HasApprovedEpochs "
+            + "MemoryBytes OtherVersions PermitsChangedSites PermitsOwnSums RefusesChangedSites "
             + "SendsClassSums Trainers UploadBytesPerSecond UploadsMin",
         [typeof(UpdateNote)] =
             "Body Check Examples GlobalAccuracy GlobalLoss HasMetricProblem HoldsSums InputTag IsAdaptive Limit Metrics "

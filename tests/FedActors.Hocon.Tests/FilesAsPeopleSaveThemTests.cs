@@ -14,7 +14,6 @@ public sealed class FilesAsPeopleSaveThemTests
         { "UTF-8 with a mark", [.. Encoding.UTF8.Preamble, .. Encoding.UTF8.GetBytes(Clean)] },
         { "UTF-16", [.. Encoding.Unicode.Preamble, .. Encoding.Unicode.GetBytes(Clean)] },
         { "UTF-16, big end first", [.. Encoding.BigEndianUnicode.Preamble, .. Encoding.BigEndianUnicode.GetBytes(Clean)] },
-        { "UTF-16 without a mark", Encoding.Unicode.GetBytes(Clean) },
         { "UTF-32", [.. Encoding.UTF32.Preamble, .. Encoding.UTF32.GetBytes(Clean)] },
         { "Windows' line ends", Encoding.UTF8.GetBytes(Clean.Replace("\n", "\r\n")) },
         { "old Macs' line ends", Encoding.UTF8.GetBytes(Clean.Replace('\n', '\r')) },
@@ -28,6 +27,14 @@ public sealed class FilesAsPeopleSaveThemTests
         var root = HoconDocument.ParseFile("run.conf", new HoconParseOptions { ReadFile = _ => bytes });
         Assert.True(HoconDocument.ParseText(Clean).ToCanonicalJson() == root.ToCanonicalJson(), how);
         Assert.Equal(3, root.Fields["run"].KeyOrigin.Line);
+    }
+
+    [Fact]
+    public void UTF16_without_a_mark_is_refused()
+    {
+        var options = new HoconParseOptions { ReadFile = _ => Encoding.Unicode.GetBytes(Clean) };
+        var error = Assert.Throws<HoconException>(() => HoconDocument.ParseFile("run.conf", options));
+        Assert.StartsWith("run.conf:1:1: found zero bytes", error.Message);
     }
 
     [Fact]

@@ -15,6 +15,7 @@ from manifest import Source
 from site_files import Division, Row
 
 SECONDS_MAX = 1200
+ENCODING = "data.csv.encoding"
 PROBABILITY_MIN = 1e-6
 Settings = dict[str, Any]
 
@@ -91,7 +92,7 @@ class Session:
             attempt.inputs = {column["name"]: "levels" in column for column in plan["inputs"]}
             attempt.public = [column["name"] for column in result["study"]["columns"]]
             attempt.has_group = "with data.csv.group" in metadata.get("fedactors.split", "")
-            attempt.loss = self.score(folder, write)
+            attempt.loss = self.score(folder, settings, write)
         except Refusal as refusal:
             attempt.refusal = str(refusal)
         return attempt
@@ -101,7 +102,7 @@ class Session:
         folder = self.write_sites("default", write)
         try:
             self.train(folder, settings, model="linear" if self.source.label_kind == "number" else "softmax")
-            return Attempt(loss=self.score(folder, write))
+            return Attempt(loss=self.score(folder, settings, write))
         except Refusal as refusal:
             return Attempt(refusal=str(refusal))
 
@@ -137,12 +138,13 @@ class Session:
             options += ["--set", f"{path}={json.dumps(value, ensure_ascii=False)}"] if value else []
         return options
 
-    def score(self, folder: Path, write: Callable[[Path, list[Row]], None]) -> float:
+    def score(self, folder: Path, settings: Settings, write: Callable[[Path, list[Row]], None]) -> float:
+        encoding = ["--set", f"{ENCODING}={settings[ENCODING]}"] if ENCODING in settings else []
         pairs = []
         for number, (rows, fresh) in enumerate(self.division.asked):
             write(folder / f"fresh-{number}.csv", rows)
             predictions = folder / f"predictions-{number}.csv"
-            self.run(folder, "predict", "--model", "out", "--data", f"fresh-{number}.csv", "--to", predictions.name)
+            self.run(folder, "predict", "--model", "out", "--data", f"fresh-{number}.csv", "--to", predictions.name, *encoding)
             with predictions.open(encoding="utf-8-sig", newline="") as file:
                 lines = list(csv.DictReader(file))
             if len(lines) < len(rows):

@@ -15,7 +15,6 @@ KINDS = {
     "people": PEOPLE,
     "skipped": r"(is|are) skipped",
     "time order": r"look like a time series",
-    "encoding": r"not UTF-8",
     "marker": r"suspicious values occur",
     "sites differ": r"no level in common|another unit|may be reversed|mean the same by their columns",
     "measured": r"better than (repeating|a constant)|misses the class|never predicts it|scores are unreliable"
@@ -78,7 +77,6 @@ def judge_warning(source: Source, text: str) -> JudgedWarning:
         "people": named <= set(source.list_columns(*IDENTIFIERS)),
         "skipped": not named & set(source.list_columns(*FEATURES)),
         "time order": source.has_time_order,
-        "encoding": source.encoding != "utf-8",
         "marker": any(f'"{marker}"' in text for marker in source.settings.get("data.csv.missing", [])),
         # All sites have their rows from one file, so they share its spellings and units.
         "sites differ": False,

@@ -50,6 +50,10 @@ def list_planted(source: Source) -> list[str]:
     return [planted.SHAPES[shape].heading for shape in source.planted]
 
 
+def state_encoding(source: Source) -> Settings:
+    return {} if source.encoding == "utf-8" else {"data.csv.encoding": source.encoding}
+
+
 def state_task(source: Source) -> Settings:
     lists = {"data.time-column": source.list_columns("time"), "model.series": source.list_columns("series")}
     return {path: columns[0] if len(columns) == 1 else columns for path, columns in lists.items()}
@@ -88,7 +92,7 @@ def find_misread(session: Session, attempt: Attempt) -> list[str]:
 
 
 def try_file(file: PublishedFile, session: Session) -> Outcome:
-    source, settings = file.source, state_task(file.source)
+    source, settings = file.source, state_task(file.source) | state_encoding(file.source)
     attempt = session.attempt("first", settings, file.write)
     outcome = Outcome(source.name, source.horizon is not None, [])
     if attempt.refusal:
@@ -132,7 +136,7 @@ def try_right_columns(file: PublishedFile, session: Session) -> Attempt:
         clean = {"data.time-column": "when", "model.series": "unit", "data.csv.missing": source.settings.get("data.csv.missing")}
         return session.attempt("right", clean, file.write_clean_series)
     right = state_columns(source, source.list_columns(*source.columns) + list_planted(source))
-    return session.attempt("right", source.settings | right | {"data.ignored": source.leaks}, file.write)
+    return session.attempt("right", source.settings | state_encoding(source) | right | {"data.ignored": source.leaks}, file.write)
 
 
 def try_builds(source: Source, data: Path, programs: list[list[str]], folder: Path) -> list[Outcome]:

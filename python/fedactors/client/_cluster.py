@@ -136,16 +136,10 @@ class ClusterRun(Run):
     def _poll(self) -> Progress:
         try:
             status = self._cluster.status()
-            current = status.get("run")
-            if not current or current["runId"] != self.name:
-                current = next((run for run in status.get("runs") or [] if run["runId"] == self.name), current)
-            if status.get("isIdle") or (current and current["runId"] != self.name and "lifecycle" in current):
+            listed = [run for run in (status.get("run"), *(status.get("runs") or [])) if run]
+            current = next((run for run in listed if run["runId"] == self.name), None)
+            if current is None and (listed or status.get("isIdle")):
                 current = self._ask("status")["run"]
-            # A seed node of an earlier release keeps no outcomes, so the run's place in the list has to tell.
-            runs = self._cluster._ask("runs")["runs"] if current and current["runId"] != self.name else []
-            if any(row["runId"] == self.name and row.get("isConcurrent") for row in runs):
-                # The leader has not started the concurrent run yet, or it ended a while ago.
-                current, runs = self._ask("status")["run"], []
         except FedActorsError:
             if time.monotonic() - self._answered_at > OUTAGE_SECONDS:
                 raise
@@ -153,7 +147,7 @@ class ClusterRun(Run):
         self._answered_at = time.monotonic()
         if current is None:
             return self._last._replace(text="there is no leader")
-        self._last = self._progress_among(runs, current) if runs else self._progress_of(current)
+        self._last = self._progress_of(current)
         return self._last
 
     def _progress_of(self, run: dict[str, Any]) -> Progress:
@@ -166,19 +160,6 @@ class ClusterRun(Run):
         text = (run.get("detail") or run.get("purpose")) if not is_over else None
         return Progress(run["committed"], run["roundsMax"], text or headline(run), is_over)
 
-    def _progress_among(self, runs: list[dict[str, Any]], current: dict[str, Any]) -> Progress:
-        """Returns the progress while another run is current. The store lists runs in queue order."""
-        names = [row["runId"] for row in runs]
-        if self.name not in names:
-            return Progress(0, 0, f"queued behind {current['runId']}")
-        own = runs[names.index(self.name)]
-        is_later = current["runId"] not in names[names.index(self.name) :]
-        if is_later and own["wish"] != "stop" and not own["committed"]:
-            return Progress(0, 0, f"queued behind {current['runId']}")
-        if not own["committed"] and own["wish"] != "stop":
-            raise FedActorsError(f"run {self.name} has ended without a committed round; the seed node's log has the reason.")
-        return Progress(own["committed"], self._last.total or own["committed"], self._last.text, is_over=True)
-
     def _rounds(self) -> list[dict[str, Any]]:
         rows: list[dict[str, Any]] = []
         while True:
@@ -188,7 +169,7 @@ class ClusterRun(Run):
                 return _as_local(rows)
 
     def _centres(self) -> dict[str, Any]:
-        centres: dict[str, Any] = self._ask("centres")
+        centres: dict[str, Any] = self._ask("sites")
         return centres
 
     def _model_options(self) -> list[str]:

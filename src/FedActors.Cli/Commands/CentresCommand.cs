@@ -5,8 +5,10 @@ internal static class CentresCommand
 {
     public static Command Build() => new DocumentedCommand("sites", "Show how often each site took part in a run, and the "
         + "model's scores as reported by the sites.",
-        "fedactors sites --kit kits/olga", "fedactors sites --kit kits/olga --json") { Options.Run }
-        .WithAlias("centres").Asks((connection, parsed) =>
+        "fedactors sites --kit kits/olga", "fedactors sites --kit kits/olga --json")
+    {
+        Aliases = { "centres" }, Options = { Options.Run },
+    }.Asks((connection, parsed) =>
     {
         string name = connection.Attach(parsed).Name;
         CentresSummary centres = connection.Ask(client => client.CentresAsync(name));

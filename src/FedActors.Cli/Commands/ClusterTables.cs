@@ -10,11 +10,6 @@ internal static class ClusterTables
         "fedactors members --run quick --kit kits/olga") { Options.Run }.Asks((connection, parsed) =>
     {
         string? run = parsed.GetValue(Options.Run);
-        if (run is not null)
-        {
-            RunText.RequireKnown(connection.LeaderStatus(), run);
-        }
-
         IReadOnlyList<MemberRow> members = connection.Ask(client => client.MembersOfAsync(run));
         if (parsed.WantsJson)
         {
@@ -96,7 +91,7 @@ internal static class ClusterTables
 
     internal static void Print<TRows>(string name, TRows rows, System.Text.Json.Serialization.Metadata.JsonTypeInfo<TRows> type) => Console.Out.WriteLine($"{{\"{name}\":{JsonSerializer.Serialize(rows, type)}}}");
 
-    /// <summary>Prints nothing for other people than operators, or for a seed node of an earlier release.</summary>
+    /// <summary>Prints nothing for other people than operators.</summary>
     private static void PrintNodes(IReadOnlyList<MemberRow> members)
     {
         MemberRow[] known = [.. members.Where(member => member.Node?.Release is not null)];

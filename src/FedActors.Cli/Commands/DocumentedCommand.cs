@@ -13,13 +13,6 @@ internal sealed class DocumentedCommand(string name, string description, params 
         }
     }
 
-    /// <summary>Also accepts the name that an earlier release used.</summary>
-    public DocumentedCommand WithAlias(string alias)
-    {
-        Aliases.Add(alias);
-        return this;
-    }
-
     public DocumentedCommand Does(Action<ParseResult> action)
     {
         SetAction(action);

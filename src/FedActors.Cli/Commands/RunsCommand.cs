@@ -41,13 +41,7 @@ internal static class RunsCommand
         bool isPlain = filter == new RunFilter();
         int wanted = filter.Limit ?? (wantsJson ? int.MaxValue : ShownDefault);
         List<RunRow> runs = Fetch(connection, filter with { HasSubRuns = isPlain && wantsJson }, wanted + 1L);
-        bool isEarlier = runs is [_, ..] && runs.TrueForAll(run => run.Kind is null), hasMore = runs.Count > wanted && !isEarlier;
-        if ((isEarlier && !isPlain) || (filter.Project is not null && runs.Exists(run => run.Project != filter.Project)))
-        {
-            throw new UsageException(
-                "the seed node runs an earlier release, which cannot filter runs. Upgrade it, or remove the options.");
-        }
-
+        bool hasMore = runs.Count > wanted;
         runs = hasMore ? runs[1..] : runs;
         if (wantsJson)
         {
@@ -73,7 +67,7 @@ internal static class RunsCommand
             IReadOnlyList<RunRow> page =
                 await client.RunsAsync(filter with { Limit = (int)Math.Min(PageMax, wanted - runs.Count) });
             runs.InsertRange(0, page);
-            hasMore = page.Count == PageMax && page[0].Kind is not null;
+            hasMore = page.Count == PageMax;
         }
 
         return runs;

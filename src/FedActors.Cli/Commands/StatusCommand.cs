@@ -12,7 +12,6 @@ internal static class StatusCommand
         SeedStatus status = named is null && KitOptions.NamesSeeds(parsed) ? connection.Status() : connection.LeaderStatus();
         if (named is not null && status.Run?.RunId != named)
         {
-            RunText.RequireKnown(status, named);
             RunStatus run = status.Concurrent.FirstOrDefault(each => each.RunId == named) ?? connection.Ask(client => client.StatusOfAsync(named));
             status = status with { Run = run, Members = run.Members };
         }
@@ -41,9 +40,7 @@ internal static class StatusCommand
         NamedMetricsRound = centres?.NamedMetricsRound, Time = centres?.Time, Missing = centres?.Missing,
     };
 
-    /// <summary>
-    /// Returns the run's per-site summary, or null if the store is unreachable or the seed node's release does not provide one.
-    /// </summary>
+    /// <summary>Returns the run's per-site summary, or null if the store is unreachable.</summary>
     private static CentresSummary? CentresOf(ClusterConnection connection, SeedStatus status)
     {
         try
@@ -85,11 +82,9 @@ internal static class StatusCommand
     {
         try
         {
-            return status is not { Run: { } present, Store.IsReachable: true } ? []
+            return status is not { Run: not null, Store.IsReachable: true } ? []
                 : [.. connection.Ask(client => client.RunsAsync(new RunFilter { State = "active" }))
-                    .Where(run => run.State == RunPhase.Queued || (run is { State: null, IsConcurrent: false, Wish: not RunWish.Stop }
-                        && run.RunId != present.RunId && run.InitialModel == $"{default(Sha256Digest)}"))
-                            .Select(run => run.RunId)];
+                    .Where(run => run.State == RunPhase.Queued).Select(run => run.RunId)];
         }
         catch (ProblemException error)
         {
@@ -98,7 +93,7 @@ internal static class StatusCommand
         }
     }
 
-    /// <summary>The status is still useful without a part. Earlier releases lack some, and not every kit sees all.</summary>
+    /// <summary>The status is still useful without a part. Not every kit sees all parts.</summary>
     private static void WarnOfOmission(string part, ProblemException error)
     {
         if (Reply.Classify(error) is ReplyKind.Retryable)

@@ -141,8 +141,7 @@ internal sealed class ControlFolder(LocalFederation federation)
         NodeOrder order = JsonSerializer.Deserialize(text, ControlJson.Default.NodeOrder)
             ?? throw new JsonException($"{file} holds no order.");
 
-        // An earlier release of fedactors local has no such file.
-        if (File.Exists(sender) && !IsLocked(sender))
+        if (!IsLocked(sender))
         {
             File.Delete(sender);
             Terminal.Errors.Warn($"the order to {SettingType.Kebab(order.Action)} {order.Name} is not carried out, because its "

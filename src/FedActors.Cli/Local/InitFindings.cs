@@ -1,7 +1,7 @@
 namespace FedActors.Cli.Local;
 
 /// <summary>What <c>init</c> has noticed in one file. Each kind of finding is reported once for all files.</summary>
-internal sealed record InitFindings(string File, string? EncodingNote, string? SeriesColumn, bool GroupsOverlap)
+internal sealed record InitFindings(string File, string? SeriesColumn, bool GroupsOverlap)
 {
     public const string GrantText = "To grant that at every site, add --set 'node.policy.permissions=[free-text]'.";
 
@@ -9,7 +9,7 @@ internal sealed record InitFindings(string File, string? EncodingNote, string? S
     public IReadOnlyList<string> UnreadTexts { get; init; } = [];
 
     public static InitFindings Collect(DataOptions data, SiteRows rows) =>
-        new(data.Csv.File, rows.Table.Profile.EncodingNote, rows.SeriesColumn, rows.Warnings.GroupsOverlap);
+        new(data.Csv.File, rows.SeriesColumn, rows.Warnings.GroupsOverlap);
 
     public static void Report(IReadOnlyList<InitFindings> files)
     {
@@ -18,11 +18,6 @@ internal sealed record InitFindings(string File, string? EncodingNote, string? S
             group file.File by describe(file) into same
             where same.Key is not null
             select $"{string.Join(", ", same)}: {same.Key}.";
-
-        foreach (string note in Gather(file => file.EncodingNote))
-        {
-            Terminal.Errors.Note(note);
-        }
 
         // A run has one time column, so the one that most files suggest is named.
         IGrouping<string, InitFindings>? series = files.Where(file => file.SeriesColumn is not null)

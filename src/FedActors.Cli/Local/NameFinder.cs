@@ -45,11 +45,6 @@ internal sealed class NameFinder(IReadOnlyList<InitSite> sites, string[] setting
 
     private static IEnumerable<string> DescribeFormat(Table table)
     {
-        if (table.Profile.LegacyEncoding is { } encoding)
-        {
-            yield return $"data.csv.encoding={HoconText.Quoted(encoding)}";
-        }
-
         if (table.Options.Decimal is null && table.Readings.Any(column => column.OpenDecimal == ','))
         {
             yield return "data.csv.decimal=\",\"";

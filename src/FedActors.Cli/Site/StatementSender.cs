@@ -24,19 +24,10 @@ internal sealed class StatementSender(NodeOptions node, string file, string[] se
 
     public void Dispose() => _cluster?.Dispose();
 
-    private string FindRemovedKey(string site)
-    {
-        try
-        {
-            return Send(signed: null).Removed.GetValueOrDefault(site) ?? throw new UsageException(SafeText.Line(
-                $"the seed nodes know no revoked site named {site}. Until a site is revoked, only its own steward can decide, "
-                + $"with {ChangeDecisions.ConsentCommand}."));
-        }
-        catch (Exception error) when (Reply.Classify(error) is ReplyKind.MissingRoute)
-        {
-            throw new UsageException("the seed nodes run an earlier release, which relays no such decision. Upgrade them.");
-        }
-    }
+    private string FindRemovedKey(string site) =>
+        Send(signed: null).Removed.GetValueOrDefault(site) ?? throw new UsageException(SafeText.Line(
+            $"the seed nodes know no revoked site named {site}. Until a site is revoked, only its own steward can decide, "
+            + $"with {ChangeDecisions.ConsentCommand}."));
 
     private Approval Publish(Approval decision)
     {

@@ -35,11 +35,7 @@ internal sealed class PartMachine(bool leavesWithRun)
             (PartState.Working working, _) => OnWorking(working, input),
             (PartState.Serving, _) => OnServing(input),
             (_, PartInput.WorkFailed failed) => End(PartEnd.After(failed.Failure.Error)),
-
-            // A session cannot begin beside the review. The request that follows the review meets the same seed nodes.
-            (PartState.Notifying now, PartInput.RequestFailed { Failure.Kind: PartFailureKind.NoAnnouncements }) =>
-                OnNotified(now),
-            (_, PartInput.RequestFailed failed) => Fail(failed.Failure),
+            (_, PartInput.RequestFailed failed) => End(PartEnd.After(failed.Failure.Error)),
 
             (PartState.Created, PartInput.Start) => Do(new PartEffect.Open(), new PartState.Opening()),
             (PartState.Opening, PartInput.Opened { HasTask: true }) => Serve(),
@@ -147,7 +143,7 @@ internal sealed class PartMachine(bool leavesWithRun)
             PartInput.StepEnded ended => OnStepEnded(step, ended.Outcome),
             PartInput.WorkFailed { Failure: { Kind: PartFailureKind.Local } failure } when step.Kind == AnnouncementKind.Step =>
                 Do(new PartEffect.Decline(step, failure.Error), new PartState.Withdrawing(step)),
-            PartInput.WorkFailed failed => Fail(failed.Failure),
+            PartInput.WorkFailed failed => End(PartEnd.After(failed.Failure.Error)),
 
             PartInput.Watch { IsWanted: true } => Poll(working),
             PartInput.Watch => Do(new PartEffect.CancelRequest(), working with { Watch = StepWatch.Off }),
@@ -177,8 +173,6 @@ internal sealed class PartMachine(bool leavesWithRun)
 
     private PartState Serve()
     {
-        // A session reports the site's decisions itself.
-        _owesAcceptance = false;
         _effects.Add(new PartEffect.Serve());
         return Wait(CheckAgain, new PartState.Serving());
     }
@@ -192,9 +186,6 @@ internal sealed class PartMachine(bool leavesWithRun)
         PartInput.TimerFired => Check(State),
         _ => State,
     };
-
-    private PartState Fail(PartFailure failure) =>
-        failure.Kind == PartFailureKind.NoAnnouncements ? Serve() : End(PartEnd.After(failure.Error));
 
     /// <returns>Null if the node stays at the address.</returns>
     private PartState? LeaveAfter(Announcement end) =>

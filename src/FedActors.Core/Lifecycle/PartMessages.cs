@@ -136,9 +136,6 @@ internal enum PartFailureKind
 
     /// <summary>The seed nodes refuse this node.</summary>
     Refused,
-
-    /// <summary>The seed nodes' release announces no steps, and the node can do without them.</summary>
-    NoAnnouncements,
 }
 
 /// <summary>Why a node no longer follows an address.</summary>

@@ -42,7 +42,7 @@ internal sealed record SiteSecurity
         };
     }
 
-    public (ISiteRules Rules, ISumClient Sum) CreateProtection()
+    private (ISiteRules Rules, ISumClient Sum) CreateProtection()
     {
         Invariant.Require(Policy is null || Memory is not null);
         var rules = new SiteRules(this);

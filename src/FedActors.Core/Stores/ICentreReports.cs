@@ -8,10 +8,7 @@ public interface ICentreReports
     /// The round of the run's best model, if the run tracks one. A report for that round replaces any other report and is never
     /// replaced.
     /// </param>
-    void Keep(string runId, ClientId client, CentreReport report, int? bestRound = null) => Keep(runId, client, report);
-
-    /// <summary>Stores a report of a run that tracks no best model. An implementation must define one of the overloads.</summary>
-    void Keep(string runId, ClientId client, CentreReport report) => Keep(runId, client, report, bestRound: null);
+    void Keep(string runId, ClientId client, CentreReport report, int? bestRound = null);
 
     /// <summary>Returns each site's latest report, ordered by site number.</summary>
     IReadOnlyList<(ClientId Client, CentreReport Report)> Of(string runId);

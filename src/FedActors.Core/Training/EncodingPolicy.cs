@@ -29,12 +29,12 @@ internal sealed class EncodingPolicy(RunOptions options, Func<ClientId, Capabili
     {
         UpdateCompression? wanted = last?.NextUploadBits is { } bits and < Whole ? Of(bits)
             : RoundsBuffers(plan.Local.Compression) ? plan.Local.Compression with { ExactBuffers = true } : null;
-        return wanted is { } compression && options.Versions is null && IsUnderstood(plan) && !HasRegion(plan)
+        return wanted is { } compression && options.Versions is null && CanKeepBuffersExact(plan) && !plan.HasRegion
             ? plan.With(local => local with { Compression = compression })
             : plan;
     }
 
-    public RoundPlan BeforeClose(RoundPlan plan) => !IsUnderstood(plan) ? plan
+    public RoundPlan BeforeClose(RoundPlan plan) => !CanKeepBuffersExact(plan) ? plan
         : options.CompressesAutomatically ? plan with { Download = Of(Choose(plan, node => node.DownloadBytesPerSecond)) }
         : RoundsBuffers(options.Download) ? plan with { Download = options.Download with { ExactBuffers = true } }
         : plan;
@@ -56,19 +56,27 @@ internal sealed class EncodingPolicy(RunOptions options, Func<ClientId, Capabili
     }
 
     /// <summary>Says why a round could not use the encoding that the run asks for, or returns null.</summary>
-    public string? Obstacle(RoundPlan plan) => options.AdaptsRing && plan.Masked!.Setting.Layout is null
-        ? $"masks take 32 bits, because {WhyFixed(plan)}. Updates are clipped to a norm of {options.UpdateValueMax}, and very "
-            + "small changes are lost unless you set a smaller training.clip-norm"
-        : options.CompressesAutomatically && !IsUnderstood(plan) && Choose(plan, node => node.DownloadBytesPerSecond) < Whole
-            ? $"a model with buffers is not compressed, because {OlderNodes(plan)}"
-        : RoundsBuffers(plan.Local.Compression) || RoundsBuffers(plan.Download ?? options.Download)
-            ? "buffers, such as BatchNorm statistics, are quantised together with the weights, because "
-                + (options.Privacy is not null ? "the run has client-level privacy"
-                    : OlderNodes(plan) ?? (options.Versions is null ? "a region takes part" : "the run is asynchronous"))
-                + ". That can ruin the model; compression.values = float16 with whole downloads avoids it"
-            : null;
+    public string? Obstacle(RoundPlan plan)
+    {
+        if (options.AdaptsRing && plan.Masked!.Setting.Layout is null)
+        {
+            string cause = plan.HasRegion ? "a region takes part" : "the model has too many tensors";
+            return $"masks take 32 bits, because {cause}. Updates are clipped to a norm of {options.UpdateValueMax}, and very "
+                + "small changes are lost unless you set a smaller training.clip-norm";
+        }
 
-    private static bool HasRegion(RoundPlan plan) => plan.Slots.Any(slot => slot.Region is not null);
+        if (options.CompressesAutomatically && !CanKeepBuffersExact(plan)
+            && Choose(plan, node => node.DownloadBytesPerSecond) < Whole)
+        {
+            return $"a model with buffers is not compressed, because {ExplainRoundedBuffers(plan)}";
+        }
+
+        return RoundsBuffers(plan.Local.Compression) || RoundsBuffers(plan.Download ?? options.Download)
+            ? "buffers, such as BatchNorm statistics, are quantised together with the weights, because "
+                + $"{ExplainRoundedBuffers(plan)}. That can ruin the model; compression.values = float16 with whole downloads "
+                + "avoids it"
+            : null;
+    }
 
     /// <summary>The default masks round an update only where automatic compression would round an unmasked one.</summary>
     private bool MayNarrow(RoundPlan plan) => options.Encryption is not { FollowsQuorum: true }
@@ -81,17 +89,19 @@ internal sealed class EncodingPolicy(RunOptions options, Func<ClientId, Capabili
     private bool RoundsBuffers(UpdateCompression compression) =>
         HasBuffers && compression is { HasLevels: true, ExactBuffers: false };
 
-    private string WhyFixed(RoundPlan plan) => HasRegion(plan) ? "a region takes part"
-        : OlderNodes(plan) ?? "the model has too many tensors";
+    private string ExplainRoundedBuffers(RoundPlan plan)
+    {
+        if (options.Privacy is not null)
+        {
+            return "the run has client-level privacy";
+        }
 
-    private string? OlderNodes(RoundPlan plan) =>
-        plan.Slots.Select(slot => slot.Client).Where(site => capabilitiesOf(site) is { AdaptsEncoding: false })
-            .OrderBy(site => site.Value).ToArray() is [var first, .. var more]
-            ? $"the node of {first} needs an upgrade{(more is [] ? "" : $", like {more.Length} more")}" : null;
+        return plan.HasRegion ? "a region takes part" : "the run is asynchronous";
+    }
 
-    /// <summary>An older node would round a buffer together with the weights beside it, which may be far smaller.</summary>
+    /// <summary>A region would round a buffer together with the weights beside it, which may be far smaller.</summary>
     /// <remarks>A private run's sample can be secret, so its encoding must not depend on the selected nodes.</remarks>
-    private bool IsUnderstood(RoundPlan plan) => !HasBuffers || (options.Privacy is null && OlderNodes(plan) is null);
+    private bool CanKeepBuffersExact(RoundPlan plan) => !HasBuffers || (options.Privacy is null && !plan.HasRegion);
 
     /// <summary>The slowest link decides, also that of a straggler which this round could not select.</summary>
     private int Choose(RoundPlan plan, Func<Capabilities, double?> speedOf)

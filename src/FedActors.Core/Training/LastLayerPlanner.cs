@@ -171,7 +171,7 @@ internal sealed class LastLayerPlanner(RunOptions options, Func<ClientId, Capabi
     {
         int round = plan.Round.Value;
         bool isSteady = control is { AnnealsAfter: null, Handovers: null, Excluded: null, TakesLongTasks: false };
-        return isSteady && round >= FirstRound && round <= LastChance && plan.Slots.All(slot => slot.Region is null);
+        return isSteady && round >= FirstRound && round <= LastChance && !plan.HasRegion;
     }
 
     private SumSeries? Begin(TrainingControl control, LayerFitting fitting, int[] held, int round)

@@ -20,9 +20,9 @@ internal static class RoundNamedMetrics
             : null;
         if (plan is { Local.WantsMetrics: true, Masked.Setting.MetricSlots: 0 } && result.Evaluation is null)
         {
-            problem = "Named metrics are not aggregated: this round of secure aggregation includes a region or a node running "
-                + "an earlier release, or the Paillier-encrypted sum has no room for the metrics. Upgrade any older nodes, or "
-                + "replace Paillier with aggregation.encryption = secagg-plus.";
+            problem = "Named metrics are not aggregated: this round of secure aggregation includes a region, or the "
+                + "Paillier-encrypted sum has no room for the metrics. Connect the region's sites directly, or replace Paillier "
+                + "with aggregation.encryption = secagg-plus.";
         }
 
         if (notes.Any(note => note.HasMetricProblem))

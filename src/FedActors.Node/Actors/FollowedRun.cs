@@ -47,9 +47,6 @@ internal sealed class FollowedRun : IRunHost
 
     public bool FollowsFailure { get; }
 
-    /// <summary>Whether the node can join the runs of seed nodes that announce no steps.</summary>
-    public bool CanServeUnannounced => Lane.IsQueue && _site.Options.HasDefaultDataSet;
-
     public bool IsClosing => _closing.Task.IsCompleted;
 
     public CancellationToken Stopping => _stopping.Token;

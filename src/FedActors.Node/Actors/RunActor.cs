@@ -110,9 +110,6 @@ internal sealed class RunActor(FollowedRun run) : ExecutorActor<PartInput>(run.I
 
     private PartFailure Classify(Exception error) => error switch
     {
-        ProblemException { Problem.Reason: Reasons.NotFound } when run.CanServeUnannounced =>
-            new(PartFailureKind.NoAnnouncements, error),
-
         // The leader refuses a malformed or oversized message because of the site's data, and not because of the node.
         ProblemException { Problem.Status: not (400 or 413) } => new(PartFailureKind.Refused, error),
         _ => new(PartFailureKind.Local, error),

@@ -11,10 +11,6 @@ internal sealed class RunListWatch(
     private IReadOnlyList<string> _unfinished = unfinished;
     private volatile bool _hasFoundRuns;
 
-    // Set if the seed nodes' release cannot list concurrent runs. Such seed nodes log every unknown request, so polling resumes
-    // only after the leader changes or becomes reachable again.
-    private volatile Tuple<int, Uri?>? _olderSeeds;
-
     /// <summary>Whether a run was ever listed for this process.</summary>
     public bool HasFoundRuns => _hasFoundRuns;
 
@@ -50,12 +46,6 @@ internal sealed class RunListWatch(
     /// <returns>The list, or null if no seed node currently provides it.</returns>
     private async Task<ConcurrentRunList?> AskAsync(int known, CancellationToken cancellation)
     {
-        var seeds = guard.SeedsSeen.ToTuple();
-        if (seeds.Equals(_olderSeeds))
-        {
-            return null;
-        }
-
         try
         {
             ConcurrentRunList list = await guard.ListRunsAsync(known, cancellation);
@@ -75,7 +65,6 @@ internal sealed class RunListWatch(
         {
             // The default address encounters the same failure and reports it.
             log.Event(LogLevel.Debug, "runs-unknown", $"the list of concurrent runs is unavailable: {error.Message}");
-            _olderSeeds = Reply.Classify(error) is ReplyKind.MissingRoute ? seeds : null;
             return null;
         }
     }

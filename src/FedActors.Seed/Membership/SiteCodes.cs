@@ -80,7 +80,7 @@ internal sealed record SiteCodes(Dictionary<string, HashSet<string>> Sites)
                 + (Declined.Count == 1 ? "that site" : "those sites"), "copy the run's files there, or set model.code = any")
             : silent is not null && run.IsKnownToSites
             ? new($"The code of {silent} was not compared with the {(run.Code is null ? "other sites'" : "run's")}: each has no "
-                + "script or assembly, runs an earlier release, or is a region",
+                + "script or assembly, or is a region",
                 "upgrade those nodes, check their model settings, and name the script or assembly in the run file")
             : null;
     }

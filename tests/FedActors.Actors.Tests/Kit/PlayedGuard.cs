@@ -14,8 +14,6 @@ internal sealed class PlayedGuard(TestKitBase kit, NodeOptions options) : ISiteG
 
     public ConcurrentQueue<IRunHost> Hosts { get; } = new();
 
-    public (int Misses, Uri? Leader) SeedsSeen => default;
-
     public void List(string[] runs)
     {
         _list = new(_list.Version + 1, runs);

@@ -111,9 +111,9 @@ public sealed class ResultFaultTests(DeployedFederation federation) : IClassFixt
     [Theory]
     [InlineData("Forbidden", true)]
     [InlineData("HalfBody", true)]
-    [InlineData("MissingRoute", false)]
+    [InlineData("MissingRoute", true)]
     [InlineData("Unavailable", false)]
-    public void A_check_for_renewals_warns_unless_its_failure_passes_or_comes_from_an_earlier_release(string fault, bool warns)
+    public void A_check_for_renewals_warns_unless_its_failure_passes(string fault, bool warns)
     {
         string stamp = federation.Folder["trial/kits/operator/trust.checked"];
         File.WriteAllText(stamp, "");
@@ -166,7 +166,7 @@ public sealed class ResultFaultTests(DeployedFederation federation) : IClassFixt
             return;
         }
 
-        // A seed node of an earlier release has no report, and the command warns of that.
+        // A run that was stored without its settings has no report, and the command warns of that.
         bool lacksReport =
             fault == ReplyFault.MissingRoute && trial.Outcome.Errors.Contains("no report", StringComparison.Ordinal);
         bool lacksColumns = fault is ReplyFault.MissingRoute or ReplyFault.EmptyObject && request.Contains("/schema ");

@@ -15,7 +15,6 @@ public sealed class PartMachineTests
     private static readonly StartTimer NextCheck = new(TimeSpan.FromMilliseconds(250));
     private static readonly IOException Error = new("it has failed");
     private static readonly PartFailure Local = new(PartFailureKind.Local, Error), Refused = new(PartFailureKind.Refused, Error);
-    private static readonly PartFailure FirstRelease = new(PartFailureKind.NoAnnouncements, Error);
     private static readonly Close Failed = new(new PartEnd(PartEndKind.Failed, "it has failed", Error));
 
     private PartMachine _machine = new(leavesWithRun: false);
@@ -294,35 +293,6 @@ public sealed class PartMachineTests
 
         Expect(new RunMissed(End with { Ending = null }));
         Expect(new RunMissed(End), new Close(new PartEnd(PartEndKind.RunEnded, "all rounds are done")));
-    }
-
-    [Fact]
-    public void Seed_nodes_of_the_first_release_get_a_standing_session()
-    {
-        Take(new Start(), new Opened());
-
-        Expect(new RequestFailed(FirstRelease), new Serve(), NextCheck);
-        Expect(new WorkFailed(FirstRelease), Failed);
-    }
-
-    [Fact]
-    public void A_leader_of_the_first_release_that_takes_over_during_a_review_gets_its_session_afterwards()
-    {
-        BeginReview(Train);
-        Take(new TimerFired());
-
-        Expect(new RequestFailed(FirstRelease), Pause);
-        Expect(Accepted, new TellDecision());
-        Expect(new RequestFailed(FirstRelease), new Serve(), NextCheck);
-    }
-
-    [Fact]
-    public void No_acceptance_is_owed_after_a_standing_session()
-    {
-        BeginReview(Train);
-        Take(Waiting, new RequestFailed(FirstRelease), new WorkDone(), new Announced(Train));
-
-        Expect(Accepted, new Perform(Train), NextCheck);
     }
 
     [Fact]

@@ -67,7 +67,7 @@ public sealed class MaskedRoundTests
         {
             foreach (int client in run.Cohort.ToArray())
             {
-                run.Says(client, new AggregatorMessage.TaskDeclined(run.KeyOf(client), SeenRun.SpentWords(new RoundNumber(1))));
+                run.Says(client, Spent(run, client, SeenRun.SpentWords(new RoundNumber(1))));
                 if (run.Machine.Round is null)
                 {
                     break;
@@ -107,7 +107,7 @@ public sealed class MaskedRoundTests
         RunDriver run = new RunDriver(Options with { Population = population }).Start().Joins(0, 1, 2, 3);
         foreach (int client in run.Cohort)
         {
-            run.Says(client, new AggregatorMessage.TaskDeclined(run.KeyOf(client), SeenRun.SpentModelWords));
+            run.Says(client, Spent(run, client, SeenRun.SpentModelWords));
         }
 
         Assert.Null(run.Machine.Round);
@@ -142,7 +142,7 @@ public sealed class MaskedRoundTests
             int[] cohort = run.Cohort;
             foreach (int client in cohort)
             {
-                run.Says(client, new AggregatorMessage.TaskDeclined(run.KeyOf(client), SeenRun.SpentWords(new RoundNumber(1))));
+                run.Says(client, Spent(run, client, SeenRun.SpentWords(new RoundNumber(1))));
             }
 
             run.Due(RunTimer.Retry);
@@ -388,4 +388,7 @@ public sealed class MaskedRoundTests
         All(run, SecAggStage.Signing);
         return Ended(run, SecAggStage.Signing, [0, 1, 2, 3]);
     }
+
+    private static AggregatorMessage.TaskDeclined Spent(RunDriver run, int client, string reason) =>
+        new(run.KeyOf(client), reason) { IsSpent = true };
 }

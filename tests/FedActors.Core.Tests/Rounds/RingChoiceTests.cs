@@ -3,6 +3,7 @@ using FedActors.Core.Payloads;
 using FedActors.Core.Privacy;
 using FedActors.Core.Protocol;
 using FedActors.Core.Records;
+using FedActors.Core.Regions;
 using FedActors.Core.Rounds;
 using FedActors.Core.SecureAggregation;
 using FedActors.Core.Vectors;
@@ -17,10 +18,10 @@ public sealed class RingChoiceTests
 
     [Theory]
     [InlineData("defaults", true)]
-    [InlineData("older node", false)]
+    [InlineData("region", false)]
     [InlineData("clipping norm", false)]
     [InlineData("privacy", false)]
-    public void Only_plain_masks_among_current_nodes_leave_the_fixed_ring(string variant, bool adapts)
+    public void Only_plain_masks_among_sites_leave_the_fixed_ring(string variant, bool adapts)
     {
         RunOptions options = Masked(4) with
         {
@@ -32,7 +33,7 @@ public sealed class RingChoiceTests
             },
         };
 
-        RoundPlan plan = Begun(options, older: variant == "older node" ? 1 : 0).Plan;
+        RoundPlan plan = Begun(options, hasRegion: variant == "region").Plan;
 
         Assert.Equal((adapts, adapts), (plan.Masked!.Setting.Layout is not null, plan.Local.ClipNorm is null));
     }
@@ -77,21 +78,21 @@ public sealed class RingChoiceTests
     }
 
     [Fact]
-    public void An_older_node_is_named_as_the_cause_of_the_fixed_ring()
+    public void A_region_is_named_as_the_cause_of_the_fixed_ring()
     {
-        RunDriver run = MaskedSteps.ToBodies(Begun(Masked(4), older: 2));
-        Array.ForEach(run.Cohort, site => run.Delivers(site));
+        RoundPlan plan = Begun(Masked(4), hasRegion: true).Plan;
 
-        Assert.Contains("the node of client-0 needs an upgrade, like 1 more.", MaskedSteps.Commit(run).Metrics.Problem);
+        string? obstacle = new Core.Training.EncodingPolicy(Masked(4), _ => null).Obstacle(plan);
+
+        Assert.StartsWith("masks take 32 bits, because a region takes part.", obstacle);
     }
 
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public void Only_without_privacy_does_the_encoding_show_whether_an_older_node_was_selected(bool isPrivate)
+    public void Only_without_privacy_does_the_encoding_show_whether_a_region_was_selected(bool isPrivate)
     {
         RunOptions plain = Masked(4) with { Encryption = null, Download = Core.Training.ModelStep.Int4 };
-        RoundPlan plan = Begun(plain).Plan;
         RunOptions options = plain.ForModel(ModelShape.Of(("w", [8]), ("variance", [8])).WithBuffers(name => name != "w")) with
         {
             Privacy = !isPrivate ? null : new ClientPrivacy
@@ -100,12 +101,12 @@ public sealed class RingChoiceTests
             },
         };
 
-        Assert.Equal(isPrivate, Shown(isCurrent: true) == Shown(isCurrent: false));
+        Assert.Equal(isPrivate, Shown(hasRegion: true) == Shown(hasRegion: false));
 
-        (bool?, string?) Shown(bool isCurrent)
+        (bool?, string?) Shown(bool hasRegion)
         {
-            var policy = new Core.Training.EncodingPolicy(options, _ => new(1, 1 << 30, []) { AdaptsEncoding = isCurrent });
-            RoundPlan closed = policy.BeforeClose(plan);
+            var policy = new Core.Training.EncodingPolicy(options, _ => null);
+            RoundPlan closed = policy.BeforeClose(Begun(plain, hasRegion).Plan);
             return (closed.Download?.ExactBuffers, policy.Obstacle(closed));
         }
     }
@@ -116,12 +117,13 @@ public sealed class RingChoiceTests
         Encryption = new SecAggOptions { Dimension = Dimension, DropoutRate = 0, CorruptionRate = 0 },
     };
 
-    private static RunDriver Begun(RunOptions options, int older = 0)
+    private static RunDriver Begun(RunOptions options, bool hasRegion = false)
     {
         RunDriver run = new RunDriver(options).Start();
         for (int site = 0; site < options.CohortSize; site++)
         {
-            run.Says(site, new AggregatorMessage.Hello(100, null, new(1, 1 << 30, []) { AdaptsEncoding = site >= older }));
+            RegionSize? region = hasRegion && site == 0 ? new RegionSize(2, 50, 100) : null;
+            run.Says(site, new AggregatorMessage.Hello(100, null) { Region = region });
         }
 
         return run;

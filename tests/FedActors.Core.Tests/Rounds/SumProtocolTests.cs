@@ -29,7 +29,7 @@ public sealed class SumProtocolTests
             Local = options.Local,
         };
         var setting = new RoundSetting(options, new FedAvg(), new Epoch(1), default, default);
-        _round = new RoundMachine(options.Sum.Plan(plain, clipNorm: 0, capabilitiesOf: null), setting);
+        _round = new RoundMachine(options.Sum.Plan(plain, clipNorm: 0, carriesMetrics: false), setting);
         _round.Begin(Samples.At(0), _effects);
     }
 
@@ -81,7 +81,7 @@ public sealed class SumProtocolTests
     {
         public string? ValidateCohort(int cohort, double clipNorm) => null;
 
-        public RoundPlan Plan(RoundPlan plain, double clipNorm, Func<ClientId, Capabilities?>? capabilitiesOf) =>
+        public RoundPlan Plan(RoundPlan plain, double clipNorm, bool carriesMetrics) =>
             plain with { UploadsMin = plain.Slots.Count };
 
         public ISumSteps CreateSteps(RoundMachine round) => new Steps(round);

@@ -23,8 +23,6 @@ internal sealed class OpenGuard(NodeOptions options, NodeTasks tasks, Action<int
     private PeerTransport _transport = null!;
     private NodeLink _link = null!;
 
-    public (int Misses, Uri? Leader) SeedsSeen => default;
-
     public string? Run => null;
 
     public Task Closed { get; } = new TaskCompletionSource().Task;

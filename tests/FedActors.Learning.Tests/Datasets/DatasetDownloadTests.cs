@@ -141,11 +141,10 @@ public sealed class DatasetDownloadTests : IDisposable
     public static TheoryData<byte[], string> WrongFiles => new()
     {
         { IdxFiles.Compress([.. Contents.Reverse()]), $"contents is {Sha256Digest.Of([.. Contents.Reverse()])}; expected {Sha256Digest.Of(Contents)}" },
-        { IdxFiles.Compress(Contents[..^1]), "49999 bytes (its gzip trailer declares 49999), not the expected 50000 bytes" },
+        { IdxFiles.Compress(Contents[..^1]), "49999 bytes, not the expected 50000 bytes" },
         { IdxFiles.Compress([.. Contents, 1]), "more than the expected 50000 bytes" },
-        { [.. File, 7], "its gzip trailer declares" },
-        { File[..^20], "not the expected 50000 bytes" },
-        { [.. File[..10], 0xFF, .. File[11..]], "the gzip data is damaged" },
+        { File[..^20], "of the expected 50000 bytes" },
+        { [.. File[..10], 0xFF, .. File[11..]], "the gzip data is truncated or damaged" },
         { [], "0 bytes" },
     };
 

@@ -67,7 +67,6 @@ public sealed class IdxReaderTests : IDisposable
         { "too short", IdxFiles.Build(8, [3], 9, 9), "3 values of 1 bytes need 11 bytes; the file can hold at most 10" },
         { "too short in gzip", IdxFiles.Compress(IdxFiles.Build(8, [3], 9, 9)), "at offset 10: the file ends before the end of the values (bytes missing: 1)" },
         { "too long", IdxFiles.Build(8, [3], 9, 9, 9, 9), "at offset 11: the file is longer than its declared dimensions (3) allow" },
-        { "bytes after gzip", [.. IdxFiles.Compress(Sample), 1, 2, 3], "the file is truncated or has trailing data" },
         { "not a number", IdxFiles.Build(0x0D, [1], 0x7F, 0xC0, 0, 0), "at offset 8: values must be finite float32 numbers; found NaN" },
         { "too large for float32", IdxFiles.Build(0x0E, [1], 0x7F, 0xE0, 0, 0, 0, 0, 0, 0), "at offset 8: values must be finite" },
         { "empty", [], "at offset 0: the file ends before the end of the magic number (bytes missing: 4)" },

@@ -96,7 +96,7 @@ public sealed class EveryFormatTests : IDisposable
         [
             _directory.Write("plain.csv", plain),
             _directory.Write("utf16.tsv", [.. Encoding.Unicode.Preamble, .. Encoding.Unicode.GetBytes(plain.Replace(',', '\t').ReplaceLineEndings("\r\n"))]),
-            _directory.Write("german.csv", Encoding.Latin1.GetBytes(Text(all, string.Join(';', Names), row =>
+            _directory.Write("german.csv", Encoding.UTF8.GetBytes(Text(all, string.Join(';', Names), row =>
                 $"{$"{row.Temp}".Replace('.', ',')};{(row.Smoker ? "WAHR" : "FALSCH")};{row.Born:dd.MM.yyyy};{row.At:HH:mm:ss};{row.Ward};{row.Y}"))),
             _directory.Write("pandas.csv", Text(all, $",{string.Join(',', Names)}", row =>
                 $"{row.Index},{row.Temp},{row.Smoker},{row.Born:yyyy-MM-dd},{row.At:HH:mm:ss},{row.Ward},{row.Y}")),

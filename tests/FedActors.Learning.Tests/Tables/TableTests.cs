@@ -49,14 +49,15 @@ public sealed class TableTests : IDisposable
     [InlineData("utf-16")]
     [InlineData("utf-16BE")]
     [InlineData("utf-32")]
-    public void Wide_encodings_are_found_with_and_without_a_mark(string name)
+    public void A_wide_encoding_needs_its_mark_or_the_setting(string name)
     {
         Encoding encoding = Encoding.GetEncoding(name);
         AssertSame(_directory.Write("marked.csv", [.. encoding.GetPreamble(), .. encoding.GetBytes(Plain)]));
-        if (name != "utf-32")
-        {
-            AssertSame(_directory.Write("bare.csv", encoding.GetBytes(Plain)));
-        }
+        string bare = _directory.Write("bare.csv", encoding.GetBytes(Plain));
+
+        Assert.Equal("age", Table.Open(bare, new TableOptions { Encoding = name }).Profile.Columns[0].Name);
+        Assert.Contains(
+            "line 1 has zero bytes", Assert.Throws<MalformedInputException>(() => Table.Open(bare, new TableOptions())).Message);
     }
 
     [Fact]
@@ -69,28 +70,6 @@ public sealed class TableTests : IDisposable
         }
 
         AssertSame(path);
-    }
-
-    [Fact]
-    public void Letters_of_an_old_code_page_are_read_and_its_name_is_said()
-    {
-        string path = _directory.Write("latin.csv", Encoding.Latin1.GetBytes("flower,size,y\nrosé,1,p\ntulip,2,q\nrosé,3,p\ntulip,4,q\n"));
-        TableProfile profile = Table.Open(path, new TableOptions { Label = "y" }).Profile;
-
-        Assert.Equal(["rosé", "tulip"], profile.Columns[0].Categories.Select(category => category.Value));
-        Assert.Contains(profile.Notes, note => note.Contains("Windows-1252", StringComparison.Ordinal));
-        Assert.Equal("rosé", Table.Open(path, new TableOptions { Label = "y", Encoding = "iso-8859-1" }).Profile.Columns[0].Categories[0].Value);
-    }
-
-    [Fact]
-    public void A_damaged_letter_leaves_the_others_as_they_are()
-    {
-        byte[] text = Encoding.UTF8.GetBytes("city,size,y\n" + string.Concat(Enumerable.Range(0, 20_000).Select(i => $"{(i % 2 == 0 ? "Köln" : "Bonn")},{i % 7},{"pq"[i % 2]}\n")));
-        text[13 + 1] = 0xFF;
-        TableProfile profile = Table.Open(_directory.Write("a.csv", text), new TableOptions { Label = "y" }).Profile;
-
-        Assert.Equal(["Bonn 10000", "Köln 9999", "K\uFFFD\uFFFDln 1"], profile.Columns[0].Categories.Select(category => $"{category.Value} {category.Count}"));
-        Assert.Contains(profile.Notes, note => note.StartsWith("the text is UTF-8 except for a few invalid bytes", StringComparison.Ordinal));
     }
 
     [Fact]

@@ -26,12 +26,12 @@ public sealed class TextExamplesTests : IDisposable
     [InlineData("utf-8")]
     [InlineData("utf-16")]
     [InlineData("windows-1252")]
-    public void Texts_say_the_same_in_any_encoding(string encoding)
+    public void Texts_say_the_same_in_any_stated_encoding(string encoding)
     {
         Encoding.RegisterProvider(CodePagesEncodingProvider.Instance);
         string file = _directory.Write("a.txt", Encoding.GetEncoding(encoding).GetBytes("für Elise\nund für alle"));
 
-        TextExamples data = TextExamples.Read(file, new TextOptions { Length = 3, Characters = "äöü" });
+        TextExamples data = TextExamples.Read(file, new TextOptions { Length = 3, Characters = "äöü", Encoding = encoding });
 
         Assert.Equal(99, data.Alphabet['ü']);
         Assert.Equal(99, data.Examples.Features[1]);

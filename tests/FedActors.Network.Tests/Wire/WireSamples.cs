@@ -174,7 +174,6 @@ internal static class WireSamples
             TimeSpan.FromSeconds(30))),
         ["hello.classes"] = FromNode(
             new AggregatorMessage.Hello(600, null, new Capabilities(2, 1024, ["managed"]) { Classes = [0, 2] })),
-        ["hello.metrics"] = FromNode(new AggregatorMessage.Hello(600, null, new Capabilities(2, 1024, ["managed"]) { MasksMetrics = true })),
         ["hello.code"] = FromNode(
             new AggregatorMessage.Hello(600, null, new Capabilities(2, 1024, ["script"]) { Code = "0a0a9b20dc56" })),
         ["train-task.metrics"] = FromSeed(new ClientMessage.TrainTask(

@@ -223,8 +223,7 @@ internal static class TextSettings
             + "speaker, for plays and chats in which each speech starts with the speaker's name.")
             .In(When("partition.kind", o => o.Partition.Kind, PartitionKind.Natural, PartitionKind.Continuous))
         .Set("encoding", TextOrNull, o => o.Encoding,
-            "The text encoding, such as windows-1250. null detects UTF-8, UTF-16, GB18030, Big5, Shift JIS, EUC-KR and "
-            + "windows-1251, and otherwise assumes windows-1252.")
+            "The text encoding, such as windows-1252; null is UTF-8. A byte order mark overrides it.")
         .Set("test-share", Number(0, below: 1), o => o.TestShare, "The fraction of examples held out for testing.");
 }
 

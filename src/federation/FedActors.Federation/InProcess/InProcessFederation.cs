@@ -28,7 +28,7 @@ internal static class InProcessFederation
         bool permitsOwnSums = options.Rehearsed.All(site => site.Rules.PermitsOwnSumsInTraining);
         Capabilities Describe(int site) => new(Cores: 1, MemoryBytes: 0, Trainers: [])
         {
-            MasksMetrics = true, AdaptsEncoding = true, PermitsOwnSums = permitsOwnSums, SendsClassSums = permitsOwnSums,
+            PermitsOwnSums = permitsOwnSums, SendsClassSums = permitsOwnSums,
             Classes = Capabilities.ListClasses(task.CountClasses(new ClientId(site)), FederationOptions.CellMinDefault),
         };
 

@@ -295,7 +295,7 @@ internal sealed class SiteClient : IClientPort, ITrainingService
     private static Capabilities? Claims(SimulatedRun run, ClientId? site) => run.DescribesMachines
         ? new Capabilities(1, run.Task.Demand.MemoryBytesMin, [ClusterTask.TrainerKind])
         {
-            MasksMetrics = true, AdaptsEncoding = true, PermitsOwnSums = run.Cluster.Options.PermitsOwnSums,
+            PermitsOwnSums = run.Cluster.Options.PermitsOwnSums,
             SendsClassSums = run.Cluster.Options.PermitsOwnSums,
             Classes = run.Options.Automatic is { WhyNotValidated: null } && site is { } client
                 ? Capabilities.ListClasses(run.Task.ExamplesPerClassOf(client), FederationOptions.CellMinDefault) : null,

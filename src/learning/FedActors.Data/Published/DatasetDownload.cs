@@ -51,7 +51,7 @@ internal sealed class DatasetDownload(HttpClient client, TimeProvider time)
     public static string? Check(string path, DatasetFile expected)
     {
         using FileStream file = File.OpenRead(path);
-        using Stream contents = GzipContents.Open(file, out uint? statedLength);
+        using Stream contents = CheckedGzip.Open(file, path);
         using var hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
         var buffer = new byte[1 << 16];
         long length = 0;
@@ -64,16 +64,15 @@ internal sealed class DatasetDownload(HttpClient client, TimeProvider time)
                 hash.AppendData(buffer, 0, read);
             }
         }
-        catch (InvalidDataException broken)
+        catch (MalformedInputException)
         {
-            return $"the gzip data is damaged after {length} decompressed bytes: {broken.Message}";
+            return $"the gzip data is truncated or damaged after {length} of the expected {expected.ContentLength} bytes.";
         }
 
-        if (length != expected.ContentLength || (statedLength is { } stated && stated != (uint)length))
+        if (length != expected.ContentLength)
         {
-            return "the decompressed file has "
-                + $"{(length > expected.ContentLength ? "more than the" : $"{length} bytes (its gzip trailer declares {statedLength ?? length}), not the")} "
-                + $"expected {expected.ContentLength} bytes.";
+            string size = length > expected.ContentLength ? "more than" : $"{length} bytes, not";
+            return $"the decompressed file has {size} the expected {expected.ContentLength} bytes.";
         }
 
         var found = new Sha256Digest(hash.GetHashAndReset());

@@ -38,10 +38,6 @@ internal sealed class IdxReader
             using FileStream file = File.OpenRead(path);
             return new IdxReader(path).Read(file);
         }
-        catch (InvalidDataException broken)
-        {
-            throw new MalformedInputException(path, $"the gzip data is damaged: {broken.Message} {Fix}");
-        }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
             throw new MalformedInputException(path, $"the file cannot be read: {e.Message}");
@@ -50,17 +46,9 @@ internal sealed class IdxReader
 
     private IdxArray Read(FileStream file)
     {
-        using (_stream = GzipContents.Open(file, out uint? statedLength))
+        using (_stream = CheckedGzip.Open(file, _path))
         {
-            IdxArray array = ReadContents(statedLength is null ? file.Length : file.Length * InflationMax);
-            if (statedLength is { } stated && stated != (uint)_offset)
-            {
-                throw Damaged(
-                    $"the gzip trailer declares {stated} uncompressed bytes, but there are {_offset}: the file is truncated or "
-                    + "has trailing data");
-            }
-
-            return array;
+            return ReadContents(_stream is CheckedGzip ? file.Length * InflationMax : file.Length);
         }
     }
 

@@ -1,32 +1,32 @@
 namespace FedActors.Data.Streams;
 
-/// <summary>
-/// Detects the encoding of a text file. It checks for a byte-order mark, then for the zero bytes of UTF-16, then assumes UTF-8
-/// until an invalid byte occurs, and then tries the code pages of other scripts. It finally falls back to windows-1252.
-/// </summary>
-internal static class TextEncoding
+/// <summary>Decodes a file as its byte order mark or a setting says, and otherwise as UTF-8. Nothing is guessed.</summary>
+internal sealed class TextEncoding
 {
     private const int BlockLength = 1 << 16;
 
-    /// <summary>Returns the encoding with the given name or, if no name is given, detects the file's encoding.</summary>
-    /// <param name="source">The file name to use in error messages.</param>
-    /// <param name="name">The configured encoding name; null to detect it.</param>
-    public static Encoding Find(Func<Stream> open, string source, string? name)
+    // Unicode never assigns this character, so it can mark the invalid bytes.
+    private const char Invalid = '\uFFFF';
+
+    private readonly Func<Stream> _open;
+    private readonly string _source, _setting;
+    private readonly Encoding _encoding;
+
+    /// <param name="source">The file's name in messages.</param>
+    /// <param name="setting">The setting that states the encoding.</param>
+    /// <param name="stated">That setting's value; null for UTF-8.</param>
+    /// <exception cref="MalformedInputException">The encoding is unknown, or the first line has zero bytes.</exception>
+    public TextEncoding(Func<Stream> open, string source, string setting, string? stated)
     {
-        if (name is not null)
-        {
-            return Named(name, source);
-        }
-
-        using Stream text = open();
-        var first = new byte[BlockLength];
-        int length = text.ReadAtLeast(first, BlockLength, throwOnEndOfStream: false);
-
-        // StreamReader handles a byte-order mark itself.
-        return ZerosShow(first.AsSpan(0, length)) ?? (Encoding)new UTF8Encoding(false, throwOnInvalidBytes: true);
+        (_open, _source, _setting) = (open, source, setting);
+        _encoding = Find(stated ?? "utf-8") ?? throw new MalformedInputException(source,
+            $"{setting} is \"{stated}\", which is not a known encoding. Expected a name such as utf-8, windows-1252 or "
+            + "iso-8859-2, or a code page such as cp932.");
+        RequireNoZeros();
     }
 
-    public static Encoding Named(string name, string source)
+    /// <summary>Returns the encoding with that name, or null.</summary>
+    public static Encoding? Find(string name)
     {
         try
         {
@@ -39,70 +39,44 @@ internal static class TextEncoding
         }
         catch (ArgumentException)
         {
-            throw new MalformedInputException(source,
-                $"data.csv.encoding is \"{name}\", which is not a known encoding. Expected a name such as utf-8, windows-1252 "
-                + "or iso-8859-2, or a code page such as cp932.");
+            return null;
         }
     }
 
-    /// <summary>
-    /// Chooses the encoding of text that is not valid UTF-8. If most non-ASCII characters are valid UTF-8 sequences, the text
-    /// is treated as damaged UTF-8.
-    /// </summary>
-    public static Encoding Fallback(Func<Stream> open, string source)
+    /// <param name="fallback">What the reader does with invalid bytes.</param>
+    public StreamReader Open(DecoderFallback fallback)
     {
-        using (Stream text = open())
-        {
-            if (IsMostlyUtf8(text))
-            {
-                return new UTF8Encoding(false);
-            }
-        }
-
-        using Stream again = open();
-        return LegacyEncoding.Detect(again) ?? Named("windows-1252", source);
+        var encoding = (Encoding)_encoding.Clone();
+        encoding.DecoderFallback = fallback;
+        return new StreamReader(_open(), encoding, detectEncodingFromByteOrderMarks: true, BlockLength);
     }
 
-    private static bool IsMostlyUtf8(Stream text)
+    /// <summary>Reads the file again to find the line of its first invalid bytes.</summary>
+    public MalformedInputException DescribeInvalidBytes()
     {
-        var block = new byte[BlockLength];
-        long good = 0, bad = 0;
-        int left = 0;
-        for (int read; (read = text.Read(block, left, BlockLength - left)) > 0;)
+        using StreamReader text = Open(new DecoderReplacementFallback($"{Invalid}"));
+        long line = 1;
+        for (int next; (next = text.Read()) is not (-1 or Invalid);)
         {
-            ReadOnlySpan<byte> rest = block.AsSpan(0, left + read);
-            while (rest.IndexOfAnyExceptInRange((byte)0, (byte)0x7F) is >= 0 and var next)
-            {
-                rest = rest[next..];
-                OperationStatus status = Rune.DecodeFromUtf8(rest, out _, out int length);
-                if (status == OperationStatus.NeedMoreData)
-                {
-                    break;
-                }
-
-                (good, bad) = status == OperationStatus.Done ? (good + 1, bad) : (good, bad + 1);
-                rest = rest[length..];
-            }
-
-            left = rest.IndexOfAnyExceptInRange((byte)0, (byte)0x7F) < 0 ? 0 : rest.Length;
-            rest[^left..].CopyTo(block);
+            bool endsLine = next == '\n' || (next == '\r' && text.Peek() != '\n');
+            line += endsLine ? 1 : 0;
         }
 
-        return good > bad * 4;
+        return new MalformedInputException(_source, $"line {line} has bytes that are not {_encoding.WebName}. Save the file as "
+            + $"UTF-8, or set {_setting} to its encoding. For Excel's plain CSV in Western languages, that is windows-1252.");
     }
 
-    /// <summary>Detects UTF-16 without a byte-order mark, in which every other byte of ASCII text is zero.</summary>
-    private static UnicodeEncoding? ZerosShow(ReadOnlySpan<byte> text)
+    /// <summary>The ASCII letters of UTF-16 are valid UTF-8, with a zero beside each.</summary>
+    private void RequireNoZeros()
     {
-        int even = 0, odd = 0;
-        for (int i = 0; i + 1 < text.Length; i += 2)
+        using StreamReader text = Open(DecoderFallback.ReplacementFallback);
+        Span<char> buffer = stackalloc char[256];
+        ReadOnlySpan<char> start = buffer[..text.ReadBlock(buffer)];
+        int first = start.IndexOfAny('\0', '\r', '\n');
+        if (first >= 0 && start[first] == '\0')
         {
-            even += text[i] == 0 ? 1 : 0;
-            odd += text[i + 1] == 0 ? 1 : 0;
+            throw new MalformedInputException(_source, "line 1 has zero bytes, like UTF-16 without a byte order mark. Save the "
+                + $"file as UTF-8, or set {_setting} to its encoding, such as utf-16.");
         }
-
-        int most = text.Length / 5;
-        return odd > most && even < odd / 10 ? new UnicodeEncoding(bigEndian: false, byteOrderMark: false)
-            : even > most && odd < even / 10 ? new UnicodeEncoding(bigEndian: true, byteOrderMark: false) : null;
     }
 }

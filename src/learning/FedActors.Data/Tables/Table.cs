@@ -33,8 +33,7 @@ internal sealed class Table
         {
             Source = path,
             Rows = scan.Rows,
-            EncodingNote = _file.EncodingNote,
-            LegacyEncoding = _file.DetectedEncoding,
+            StatedEncoding = _file.Kind == TableFileKind.Text ? options.Encoding : null,
             Columns = [.. RowIndex.Mark(columns, scan, _file.Parquet?.Index).Where((_, i) => !IsNoColumn(columns[i], i))],
             Format =
             [

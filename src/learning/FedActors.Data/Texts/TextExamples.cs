@@ -98,20 +98,15 @@ internal sealed partial record TextExamples(ExampleSet Examples, IReadOnlyList<s
 
     public static string Open(string file, string? encoding)
     {
-        Stream Bytes() => CheckedGzip.Open(File.OpenRead(file), file);
-        string Text(Encoding known)
-        {
-            using var reader = new StreamReader(Bytes(), known, detectEncodingFromByteOrderMarks: true);
-            return reader.ReadToEnd();
-        }
-
+        var text = new TextEncoding(() => CheckedGzip.Open(File.OpenRead(file), file), file, "data.text.encoding", encoding);
         try
         {
-            return Text(TextEncoding.Find(Bytes, file, encoding));
+            using StreamReader reader = text.Open(DecoderFallback.ExceptionFallback);
+            return reader.ReadToEnd();
         }
         catch (DecoderFallbackException)
         {
-            return Text(TextEncoding.Fallback(Bytes, file));
+            throw text.DescribeInvalidBytes();
         }
     }
 

@@ -19,9 +19,6 @@ internal delegate Task KitRefresh(CancellationToken cancellation);
 /// <summary>Admits runs, and logs everything that leaves the site before it is sent.</summary>
 internal interface ISiteGuard
 {
-    /// <summary>Changes whenever the leader becomes unreachable or is replaced, perhaps by one of another release.</summary>
-    (int Misses, Uri? Leader) SeedsSeen { get; }
-
     /// <summary>Requests the runs that have named addresses.</summary>
     /// <param name="known">The list's last version, to wait briefly for a change; -1 not to wait.</param>
     Task<ConcurrentRunList> ListRunsAsync(int known, CancellationToken cancellation);

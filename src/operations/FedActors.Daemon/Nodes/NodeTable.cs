@@ -40,13 +40,13 @@ internal static class NodeTable
             yield return $"{Name(withheld)}: the site's policy withholds its device and times";
         }
 
-        if (sites.Where(IsOlder).ToArray() is [_, ..] older)
+        if (sites.Where(LacksReport).ToArray() is [_, ..] unreported)
         {
-            yield return $"{Name(older)}: no report on the machine; earlier releases send only cores and memory, while they train";
+            yield return $"{Name(unreported)}: no report on the machine yet";
         }
     }
 
-    private static bool IsOlder(MemberRow site) =>
+    private static bool LacksReport(MemberRow site) =>
         site is { Node.Report: NodeReporting.None, Centres: null }
         && site.State is not (MemberStates.Away or MemberStates.Reconnecting or MemberStates.Outdated);
 

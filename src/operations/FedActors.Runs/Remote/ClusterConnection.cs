@@ -138,23 +138,17 @@ internal sealed class ClusterConnection : IDisposable
     public SeedStatus LeaderStatus()
     {
         SeedStatus first = Status();
-        return first is { Run: null, LeaderAddress: not null } ? Ask(client => client.StatusAsync()) : first;
+        return first is { Run: null, LeaderAddress: not null } ? RequireProtocol(Ask(client => client.StatusAsync())) : first;
     }
 
-    /// <summary>A leader of an earlier release would give a new run that release's defaults, which protect less.</summary>
-    /// <exception cref="MalformedInputException">The leader runs an earlier release.</exception>
+    /// <summary>While seed nodes are upgraded, a standby can pass the version check although its leader would not.</summary>
+    /// <exception cref="MalformedInputException">The leader speaks another protocol version.</exception>
     public void RequireUpgradedLeader()
     {
         SeedStatus status = FindRecentAnswer().Status;
         if (status.LeaderAddress is not null && status.Leader != status.Seed)
         {
-            status = Ask(client => client.StatusAsync());
-        }
-
-        if (status.Protocol is null or < ProtocolVersion.Current)
-        {
-            throw new MalformedInputException($"seed node {status.Seed}",
-                $"it runs an earlier release ({status.Software}). Upgrade the seed nodes, and start the run again.");
+            RequireProtocol(Ask(client => client.StatusAsync()));
         }
     }
 
@@ -171,7 +165,13 @@ internal sealed class ClusterConnection : IDisposable
     private SeedStatus AskStatus()
     {
         (Uri seed, SeedStatus status) = AskAny(client => client.LocatedStatusAsync());
-        _answered = new(seed, status, Stopwatch.GetTimestamp());
+        _answered = new(seed, RequireProtocol(status), Stopwatch.GetTimestamp());
+        return status;
+    }
+
+    private static SeedStatus RequireProtocol(SeedStatus status)
+    {
+        ProtocolVersion.RequireSame(status.Seed, status.Software, status.Protocol);
         return status;
     }
 

@@ -66,12 +66,6 @@ internal class ClusterRun(ClusterConnection cluster, string name) : RunHandle
                 return new ClusterResult(status);
             }
 
-            if (status.Lifecycle is null)
-            {
-                // A seed node of an earlier release answers at once.
-                cancellation.WaitHandle.WaitOne(ClusterPoller.RetryPause);
-            }
-
             if (IsStalled(status))
             {
                 poller.ReportWait($"run {name}: {RunText.Explain(status, status.Detail!, status.Next)}");
@@ -146,11 +140,7 @@ internal class ClusterRun(ClusterConnection cluster, string name) : RunHandle
     public override void Resume(int? membersMin = null, int? uploadsMin = null, CancellationToken cancellation = default)
     {
         var order = new WishOrder(RunFilter.WordFor(RunWish.Run), membersMin, uploadsMin);
-        if (cluster.Ask(client => client.WishAsync(name, order, cancellation)) != order)
-        {
-            throw new UnsupportedByRunnerException($"run {name} was resumed, but --members-min and --uploads-min were ignored "
-                + "because the seed nodes run an earlier release. Upgrade the seed nodes.");
-        }
+        cluster.Ask(client => client.WishAsync(name, order, cancellation));
     }
 
     public override Steering Steer(Steering change, CancellationToken cancellation = default) =>
@@ -188,7 +178,7 @@ internal class ClusterRun(ClusterConnection cluster, string name) : RunHandle
         }
     }
 
-    /// <summary>Returns the files of an ended run's report; null if the seed nodes are too old to have one.</summary>
+    /// <summary>Returns the files of an ended run's report; null if the store lacks the run's settings.</summary>
     public IReadOnlyList<(string Name, string Text)>? FetchReport(CancellationToken cancellation = default)
     {
         var poller = new ClusterPoller(cluster.Messages);
@@ -199,7 +189,7 @@ internal class ClusterRun(ClusterConnection cluster, string name) : RunHandle
         }
         catch (Exception error) when (Reply.Classify(error) is ReplyKind.MissingRoute)
         {
-            cluster.Messages.Warn($"the seed nodes have no report of run {name}. Those of release 0.7.0 must be upgraded.");
+            cluster.Messages.Warn($"the seed nodes have no report of run {name}.");
             return null;
         }
 
@@ -308,7 +298,7 @@ internal sealed record ClusterResult(RunStatus Status)
     /// <exception cref="RunEndedException">The run has neither finished nor a partial result.</exception>
     public ClusterResult RequireResult() => HasResult ? this : throw new RunEndedException(Status);
 
-    /// <summary>A seed node of an earlier release reports no outcome.</summary>
+    /// <summary>A run that an earlier release stored has no outcome until a leader has migrated it.</summary>
     private static RunOutcome ReadOutcome(RunStatus ended) => ended switch
     {
         { Outcome: { } outcome } => outcome,

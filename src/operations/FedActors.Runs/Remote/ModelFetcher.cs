@@ -85,7 +85,7 @@ internal sealed class ModelFetcher(ClusterConnection cluster, CancellationToken 
     private string Download(ModelPlace model, string beside) =>
         cluster.AskPatiently(client => client.DownloadBesideAsync(model, beside, cancellation), cancellation);
 
-    /// <summary>Returns null if the seed nodes lack the route.</summary>
+    /// <summary>Returns null if the store lacks the run's settings, as it does for the runs of the first releases.</summary>
     private ModelCard? FetchCard(ModelPlace network)
     {
         try
@@ -102,11 +102,11 @@ internal sealed class ModelFetcher(ClusterConnection cluster, CancellationToken 
 
     private ModelCard AcceptBareTensors(ModelPlace network, string file)
     {
-        string lack = $"the seed nodes run an earlier release and do not provide the schema of run {network.RunId}";
+        string lack = $"the seed nodes have no schema of run {network.RunId}";
         if (HoldsUsableModel(file))
         {
             throw new MalformedInputException(file, $"{lack}, so this model would be replaced by tensors that cannot predict. "
-                + "It is unchanged. Upgrade the seed nodes, or save the tensors elsewhere.");
+                + "It is unchanged. Save the tensors elsewhere.");
         }
 
         cluster.Messages.Note($"{lack}; the model file contains only the tensors.");

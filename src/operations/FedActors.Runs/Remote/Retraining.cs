@@ -129,17 +129,5 @@ internal sealed class Retraining(ClusterConnection cluster, CancellationToken ca
         }
     }
 
-    private RunLine FetchLine(string run)
-    {
-        // The status is asked first, so that a missing route can only mean an earlier release.
-        new ClusterRun(cluster, run).FetchStatus(cancellation);
-        try
-        {
-            return cluster.AskPatiently(client => client.LineAsync(run, cancellation), cancellation);
-        }
-        catch (Exception error) when (Reply.Classify(error) is ReplyKind.MissingRoute)
-        {
-            throw new UnsupportedByRunnerException("the seed nodes run an earlier release, which cannot retrain. Upgrade them.");
-        }
-    }
+    private RunLine FetchLine(string run) => cluster.AskPatiently(client => client.LineAsync(run, cancellation), cancellation);
 }

@@ -198,8 +198,7 @@ internal sealed class RunComposer(ClusterConnection cluster, ServerStarter? serv
             if (Stopwatch.GetElapsedTime(began) > LoadingMax)
             {
                 throw new MalformedInputException($"seed node {status.Seed}", "it does not report how many sites there are, "
-                    + $"because the cluster has no leader or runs an earlier release ({status.Software}). See `fedactors "
-                    + "status`, or describe the run in a file.");
+                    + "because the cluster has no leader. See `fedactors status`, or describe the run in a file.");
             }
 
             cancellation.WaitHandle.WaitOne(ClusterPoller.RetryPause);

@@ -92,19 +92,5 @@ internal static class RunText
         return null;
     }
 
-    /// <summary>
-    /// Rejects a <c>--run</c> value other than the current run if the seed node is too old to select runs by name.
-    /// </summary>
-    public static void RequireKnown(SeedStatus status, string run)
-    {
-        if (status.Runs is null && status.Run?.RunId != run)
-        {
-            throw new MalformedInputException(
-                "--run",
-                $"seed node {status.Seed} runs an earlier release ({status.Software}), which reports only on its current run. "
-                + "Remove --run, or upgrade the seed nodes.");
-        }
-    }
-
     private static bool IsWaitingOrPaused(RunLife run) => run.Lifecycle is LifecycleKind.Waiting or LifecycleKind.Paused;
 }

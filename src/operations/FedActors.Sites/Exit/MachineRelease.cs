@@ -19,7 +19,6 @@ internal sealed class MachineRelease(SiteContext site, SiteExit exit, ILogger lo
 
     public async Task SendAsync(MachineReport found, CancellationToken cancellation)
     {
-        // A seed node of an earlier release logs every request that it does not know.
         if (_list?.MachinesVersion is not { } receiver)
         {
             return;

@@ -69,8 +69,6 @@ internal static partial class Outbound
             Classes = metrics.Allows(SiteMetrics.Columns) ? claims.Classes : null,
             Code = claims.Code,
             OtherVersions = claims.OtherVersions,
-            MasksMetrics = claims.MasksMetrics,
-            AdaptsEncoding = claims.AdaptsEncoding,
             UploadsMin = claims.UploadsMin,
             RefusesChangedSites = claims.RefusesChangedSites,
             PermitsChangedSites = claims.PermitsChangedSites,

@@ -404,8 +404,7 @@ internal sealed class SiteExit(
         {
             return new RunBrief(lane, RunStage.Ended) { Detail = $"the run has ended: {error.Problem.Detail}" };
         }
-        catch (Exception error)
-            when (cancellation.IsCancellationRequested && error is not ProblemException { Problem.Reason: Reasons.NotFound })
+        catch (Exception) when (cancellation.IsCancellationRequested)
         {
             return null;
         }

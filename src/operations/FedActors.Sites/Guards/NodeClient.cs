@@ -88,8 +88,6 @@ internal static class NodeClient
         long memory = GC.GetGCMemoryInfo().TotalAvailableMemoryBytes;
         return new Capabilities(options.Federation.ThreadCount, memory, kinds, tellsClasses ? task.ExamplesPerClass : null)
         {
-            MasksMetrics = true,
-            AdaptsEncoding = true,
             Code = task.Code is { Code.Label: var label } ? ShownText.Shorten(label, Capabilities.CodeLengthMax / 4, "") : null,
         };
     }

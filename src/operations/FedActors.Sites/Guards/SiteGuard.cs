@@ -22,8 +22,6 @@ internal sealed class SiteGuard : ISiteGuard, IDisposable
         node.Models.Resume();
     }
 
-    public (int Misses, Uri? Leader) SeedsSeen => _node.Exit.SeedsSeen;
-
     public Task<ConcurrentRunList> ListRunsAsync(int known, CancellationToken cancellation) =>
         _node.Exit.ConcurrentRunsAsync(known, cancellation);
 

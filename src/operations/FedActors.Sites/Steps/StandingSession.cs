@@ -1,9 +1,6 @@
 namespace FedActors.Sites.Steps;
 
-/// <summary>
-/// Joins each accepted run of the queue with one task, on a node whose data need no schema. Seed nodes of the first release
-/// announce no steps, so every node follows them this way.
-/// </summary>
+/// <summary>Joins each accepted run of the queue with one task, on a node whose data need no schema.</summary>
 internal sealed class StandingSession(RunGuard run)
 {
     private readonly SiteServices _node = run.Node;
@@ -15,7 +12,7 @@ internal sealed class StandingSession(RunGuard run)
         FederationOptions own = _node.Options.Federation;
         bool hasScript = !_node.Site.HasTrainer && own.Model.IsOfSiteCode;
         bool rereads = !_node.Site.HasTrainer && !own.DrawsUpdates && (own.Model.IsOfSiteCode || own.Data.IsOfFiles);
-        NodeTask? task = _node.Prepared.Take() ?? await PrepareForFirstReleaseAsync();
+        NodeTask? task = _node.Prepared.Take();
         for (bool hasServed = false; task is not null; hasServed = true)
         {
             var gate = new EveryRunGate(run, rereads, hasScript ? own.Model : null) { Code = task.Code };
@@ -35,14 +32,6 @@ internal sealed class StandingSession(RunGuard run)
 
             task = await TryPrepareAsync();
         }
-    }
-
-    private Task<NodeTask> PrepareForFirstReleaseAsync()
-    {
-        run.Log.Event(LogLevel.Warning, "columns",
-            "the seed nodes run an earlier release of FedActors, so this node matches columns by position and scales them "
-            + "using only its own rows");
-        return _node.Tasks.CreateAsync(_node.Options);
     }
 
     /// <summary>Returns null after a failure. The announced steps then prepare a task for each run, or decline it.</summary>

@@ -8,14 +8,11 @@ namespace FedActors.Core.Clients;
 /// </summary>
 public sealed class ClientMachine(ClientId client, long examples, ClientOptions options, Capabilities? capabilities = null)
 {
-    internal const string UseHosting = "Host the node with FedActors.Hosting, and set node.policy.";
-
     private readonly SelfDescription _self = new(capabilities);
     private readonly LateOffers _late = new();
     private List<ClientEffect> _effects = [];
     private long _examples = examples;
     private RegionSize? _region;
-    private (ISiteRules Rules, ISumClient Sum)? _protection;
 
     // Session state.
     private TimeSpan _heartbeat = options.HeartbeatInterval;
@@ -49,27 +46,15 @@ public sealed class ClientMachine(ClientId client, long examples, ClientOptions 
     /// </summary>
     public bool IsRegion { get; init; }
 
-    /// <summary>The source of randomness for masks and receipts; null if this client uses neither.</summary>
-    public ISecretRandomness? Secrets { get; init; }
+    /// <summary>The source of randomness for receipts; null if this client signs none.</summary>
+    internal ISecretRandomness? Secrets { get; init; }
 
     /// <summary>The identity that signs masking keys and receipts; null if this client signs neither.</summary>
-    public ISiteTrust? Trust { get; init; }
+    internal ISiteTrust? Trust { get; init; }
 
-    /// <summary>The number of parameters in the site's model, which its policy checks; null if unknown.</summary>
-    [Obsolete(UseHosting)]
-    public int? Dimension { get; init; }
+    internal ISumClient Sum { get; init; } = PlainSumClient.Instance;
 
-    internal ISumClient Sum { get => field ?? (_protection ??= CreateProtection()).Sum; init; }
-
-    internal ISiteRules Rules { get => field ?? (_protection ??= CreateProtection()).Rules; init; }
-
-    /// <summary>The values of the obsolete properties <c>Policy</c> and <c>Memory</c>, whose types the kernel lacks.</summary>
-    internal object? Security
-    {
-        get;
-        set => field = _protection is null ? value
-            : throw new InvalidOperationException("The client has already started. Set Policy and Memory before its first step.");
-    }
+    internal ISiteRules Rules { get; init; } = NoSiteRules.Instance;
 
     public ClientId Client => client;
 
@@ -134,10 +119,6 @@ public sealed class ClientMachine(ClientId client, long examples, ClientOptions 
             Upload(_body!);
         }
     }
-
-    // FedActors always supplies Sum and Rules. A program that constructs the machine sets the public properties instead.
-    private (ISiteRules, ISumClient) CreateProtection() => Security is null && Secrets is null
-        ? (NoSiteRules.Instance, PlainSumClient.Instance) : LateBound.Call<(ISiteRules, ISumClient)>(LateBound.Clients, [this]);
 
     private void OnMessage(ClientInput.FromAggregator received)
     {

@@ -25,14 +25,6 @@ public sealed record Capabilities(
 
     internal const int CodeLengthMax = 200, VersionsLengthMax = 1000;
 
-    /// <summary>Whether the node can embed named metrics in a masked update. Nodes of earlier releases cannot.</summary>
-    [DefaultValue(false)]
-    public bool MasksMetrics { get; init; }
-
-    /// <summary>Whether the node supports narrow masks, and compression that leaves buffers exact.</summary>
-    [DefaultValue(false)]
-    public bool AdaptsEncoding { get; init; }
-
     /// <summary>The lowest quorum that the site's policy or its approval of the run allows; null if it is not stated.</summary>
     public int? UploadsMin { get; init; }
 

@@ -112,18 +112,6 @@ public sealed record ClientPrivacy
                 + $"{NoiseMultiplier / 2:R}, because with less noise, counting the clipped updates would use the whole privacy "
                 + "budget";
     }
-
-    [Obsolete("Call PrivacyPlanning.Calibrated as a static method.")]
-    public ClientPrivacy Calibrated(int cohort, long rounds) =>
-        LateBound.Call<ClientPrivacy>(LateBound.Privacy, [this, cohort, rounds]);
-
-    [Obsolete("Call PrivacyPlanning.SumMultiplier as a static method.")]
-    public double SumMultiplier(int cohort) =>
-        LateBound.Call<double>(LateBound.Privacy, [this, cohort]);
-
-    [Obsolete("Call PrivacyPlanning.ForRound as a static method.")]
-    public RoundPrivacy ForRound(double clipNorm, int cohort) =>
-        LateBound.Call<RoundPrivacy>(LateBound.Privacy, [this, clipNorm, cohort]);
 }
 
 /// <summary>The privacy accounting method, which computes epsilon from the entries in the privacy ledger.</summary>

@@ -81,10 +81,6 @@ public sealed class PaillierPublicKey
         destination.Clear();
         Invariant.Require(number.TryWriteBytes(destination[^number.GetByteCount(isUnsigned: true)..], out _, isUnsigned: true, isBigEndian: true));
     }
-
-    [Obsolete("Call PaillierEncryption.Encrypt as a static method.")]
-    public BigInteger Encrypt(BigInteger plain, ISecretRandomness randomness) =>
-        LateBound.Call<BigInteger>(LateBound.Paillier, [this, plain, randomness]);
 }
 
 /// <summary>

@@ -41,21 +41,6 @@ public sealed record SecAggOptions
     /// <summary>Returns the fewest sites that can unmask a sum if the masks follow the quorum.</summary>
     /// <remarks>Only a majority keeps a seed node from unmasking two sums of one attempt.</remarks>
     internal static int CountSurvivorsMin(int cohort, int quorum) => Math.Max(quorum, (cohort / 2) + 1);
-
-    [Obsolete("Call MaskPlanning.TaskFor as a static method.")]
-    public MaskedTask TaskFor(
-        string runId, RoundNumber round, int attempt, Sha256Digest model, int cohort, int quorum, double clip,
-        RoundPrivacy? privacy, int finest = RingEncoding.ExponentMax, int? centres = null) =>
-        LateBound.Call<MaskedTask>(
-            LateBound.Masks, [this, runId, round, attempt, model, cohort, quorum, clip, privacy, finest, centres]);
-
-    [Obsolete("Call MaskPlanning.SurvivorsOf as a static method.")]
-    public int SurvivorsOf(int cohort, int quorum) =>
-        LateBound.Call<int>(LateBound.Masks, [this, cohort, quorum]);
-
-    [Obsolete("Call MaskPlanning.ValidateFor as a static method.")]
-    public string? ValidateFor(int cohort, int quorum, double clip, RoundPrivacy? privacy) =>
-        LateBound.Call<string?>(LateBound.Masks, [this, cohort, quorum, clip, privacy]);
 }
 
 /// <summary>The secure aggregation protocol.</summary>

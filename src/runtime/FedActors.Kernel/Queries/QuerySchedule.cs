@@ -149,7 +149,7 @@ internal class QuerySchedule(RunMachine run, QueryOptions queries) : Schedule(ru
     protected virtual void Fail(string reason) => Run.Stop(RunEndReason.Failed, reason);
 
     protected virtual RoundPlan Plan(PlannedSlot[] slots, Instant now) =>
-        RoundPlanner.Plan(Run.Setting, slots, Run.Members.CapabilitiesOf, Run.NextAttempt(), Run.Model, now, Run.Options.Deadline)
+        RoundPlanner.Plan(Run.Setting, slots, Run.NextAttempt(), Run.Model, now, Run.Options.Deadline)
             with { Query = Query };
 
     protected ClientId[] Missing() => [.. Cohort.Where(client => !Run.Roster.IsPresent(client))];

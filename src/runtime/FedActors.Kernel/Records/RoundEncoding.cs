@@ -19,7 +19,7 @@ internal sealed record RoundEncoding(double UploadBits, int DownloadBits)
 
 internal enum RingKind
 {
-    /// <summary>32 bits and a clipping norm, as older nodes and regions need.</summary>
+    /// <summary>32 bits and a clipping norm, as regions need.</summary>
     Fixed,
 
     /// <summary>No earlier sum gave a scale, or the model is small.</summary>

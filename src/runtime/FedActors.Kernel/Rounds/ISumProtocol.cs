@@ -11,8 +11,8 @@ internal interface ISumProtocol
 
     /// <summary>Adds the protocol's parameters to a round plan that was built for a plain sum.</summary>
     /// <param name="clipNorm">The round's clip bound. Used if the protocol adapts the bound between rounds.</param>
-    /// <param name="capabilitiesOf">Returns a client's capabilities; null if clients send no metrics in this round.</param>
-    RoundPlan Plan(RoundPlan plain, double clipNorm, Func<ClientId, Capabilities?>? capabilitiesOf);
+    /// <param name="carriesMetrics">Whether the updates of this round may come with named metrics.</param>
+    RoundPlan Plan(RoundPlan plain, double clipNorm, bool carriesMetrics);
 
     /// <summary>Creates the object that enforces the protocol's limits across the rounds of a run.</summary>
     SumLimits CreateLimits() => new();

@@ -28,11 +28,11 @@ public abstract record RoundEffect
 
         internal static OpenSum For(RoundPlan plan) => new(
             plan.Round, plan.Attempt, plan.Scale, plan.Privacy, plan.Masked,
-            plan.Masked is not null && plan.Slots.Any(slot => slot.Region is not null)
+            plan.Masked is not null && plan.HasRegion
                 ? [.. plan.Slots.Select(slot => slot.Region?.Centres ?? 1)] : null)
         {
             Query = plan.Query,
-            SplitsLargeValues = plan.HasRaisedLimit && plan.Slots.All(slot => slot.Region is null),
+            SplitsLargeValues = plan.HasRaisedLimit && !plan.HasRegion,
         };
     }
 

@@ -18,6 +18,9 @@ public sealed record RoundPlan
     /// </summary>
     public required IReadOnlyList<PlannedSlot> Slots { get; init; }
 
+    /// <summary>Whether a slot stands for a region, whose update is a sum of its sites' updates.</summary>
+    internal bool HasRegion => Slots.Any(slot => slot.Region is not null);
+
     /// <summary>
     /// The round closes as soon as this many updates have been added. In an asynchronous run, stale updates count too.
     /// </summary>

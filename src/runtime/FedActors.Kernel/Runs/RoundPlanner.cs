@@ -6,8 +6,8 @@ internal static class RoundPlanner
     /// <summary>Plans a synchronous round with these slots.</summary>
     /// <param name="lateExamples">The examples of each straggler whose update must fit into the round's sum.</param>
     public static RoundPlan Plan(
-        RoundSetting setting, PlannedSlot[] slots, Func<ClientId, Capabilities?> capabilitiesOf, int attempt, Sha256Digest model,
-        Instant now, TimeSpan deadline, IEnumerable<long>? lateExamples = null)
+        RoundSetting setting, PlannedSlot[] slots, int attempt, Sha256Digest model, Instant now, TimeSpan deadline,
+        IEnumerable<long>? lateExamples = null)
     {
         RoundOptions options = setting.Options;
         long weightMax = 1, weightTotal = 0;
@@ -49,7 +49,7 @@ internal static class RoundPlanner
             // An earlier leader may have unmasked this round once, so the sites might refuse a repetition.
             Guide = setting.Encoded?.Epoch == setting.Epoch ? setting.Encoded : null,
         };
-        return options.Sum.Plan(setting.Rules.Adapt(plain, setting), setting.ClipNorm, capabilitiesOf);
+        return options.Sum.Plan(setting.Rules.Adapt(plain, setting), setting.ClipNorm, carriesMetrics: true);
     }
 
     /// <summary>Creates a member's slot with the default training settings.</summary>

@@ -68,7 +68,7 @@ internal sealed class SmallMembers(Roster roster)
                 Masked = null,
                 Leavers = [.. plan.Slots.Except(kept).Select(slot => (slot.Client, SlotOutcome.Declined))],
             };
-            RoundPlan narrowed = setting.Options.Sum.Plan(plain, setting.ClipNorm, setting.Rules.CapabilitiesOf);
+            RoundPlan narrowed = setting.Options.Sum.Plan(plain, setting.ClipNorm, carriesMetrics: true);
             if (CanUnmask(narrowed, setting))
             {
                 return narrowed;

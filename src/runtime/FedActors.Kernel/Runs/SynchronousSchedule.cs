@@ -104,7 +104,7 @@ internal class SynchronousSchedule(RunMachine run) : Schedule(run)
         TimeSpan deadline = options.IsAutoPaced ? options.DeadlineMax : Run.Deadlines.Next();
         PlannedSlot[] cohort = Run.Cohorts.Select(Run.Setting, available, slots, attempt, now, deadline);
         RoundPlan plan = RoundPlanner.Plan(
-            Run.Setting, cohort, Run.Members.CapabilitiesOf, attempt, Run.Model, now, deadline,
+            Run.Setting, cohort, attempt, Run.Model, now, deadline,
             Run.Sites.Stragglers.Select(late => Run.Roster.ExamplesOf(late.Client)).Where(examples => examples > 0));
         plan = plan with { UploadsMin = Run.ShiftQuorum.Value ?? plan.UploadsMin, Instruction = Run.Instruction };
         plan = Run.Members.Small.Narrow(plan, Run.Setting, Run.CanSum);

@@ -13,10 +13,7 @@ internal static class AdminPaths
     public const string Audit = "/v1/audit";
     public const string OpenApi = "/v1/openapi.json";
 
-    /// <summary>
-    /// The route for starting a concurrent run. Seed nodes of earlier releases lack this route, so they cannot queue such a run
-    /// by mistake.
-    /// </summary>
+    /// <summary>The route for starting a concurrent run.</summary>
     public const string StartNow = "/v1/concurrent-runs";
 
     /// <summary>

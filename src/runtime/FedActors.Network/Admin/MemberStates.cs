@@ -23,7 +23,7 @@ internal static class MemberStates
 
     public static string NotSelected(string reason) => NotSelectedPrefix + reason;
 
-    /// <summary>For an older node, which can join only one run.</summary>
+    /// <summary>For a region, which can join only one run.</summary>
     public static string Busy(string run) => $"busy: in {run}, and limited to one run at a time";
 
     public static bool IsNotSelected(string state) => state.StartsWith(NotSelectedPrefix, StringComparison.Ordinal);

@@ -26,7 +26,7 @@ internal sealed record NodeRow([property: JsonConverter(typeof(RecordConverters.
 /// <summary>What has become of a node's <see cref="MachineReport"/>.</summary>
 internal enum NodeReporting
 {
-    /// <summary>The node is of an earlier release, is a region, or has not reached this seed node.</summary>
+    /// <summary>The node is a region, or has not reached this seed node.</summary>
     None,
     Sent,
     Withheld,

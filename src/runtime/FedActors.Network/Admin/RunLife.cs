@@ -1,6 +1,6 @@
 namespace FedActors.Network.Admin;
 
-/// <summary>The part of a run's status that comes from its life-cycle record. Seed nodes of earlier releases omit it.</summary>
+/// <summary>The part of a run's status that comes from its life-cycle record.</summary>
 internal abstract record RunLife
 {
     /// <summary>One of training, analysis or trees; for a sub-run, column-sums, scores, fold or fold-scores.</summary>

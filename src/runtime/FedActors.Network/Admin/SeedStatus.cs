@@ -18,7 +18,7 @@ internal sealed record SeedStatus(
 {
     /// <summary>
     /// The status in <see cref="Run"/>, followed by the statuses of the active and most recently ended concurrent runs. Only
-    /// the leader reports this list. Null if the seed node runs an earlier release.
+    /// the leader reports this list.
     /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<RunStatus>? Runs { get; init; }
@@ -31,7 +31,7 @@ internal sealed record SeedStatus(
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<string>? OfflineSites { get; init; }
 
-    /// <summary>The newest protocol version of the seed node; null before version 9.</summary>
+    /// <summary>The protocol version of the seed node; null before version 9.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public int? Protocol { get; init; }
 
@@ -39,7 +39,7 @@ internal sealed record SeedStatus(
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<string>? Revoked { get; init; }
 
-    /// <summary>Null if the caller may not see alarms, or if the seed node runs an earlier release.</summary>
+    /// <summary>Null if the caller may not see alarms.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public CertificateStatus? Certificates { get; init; }
 

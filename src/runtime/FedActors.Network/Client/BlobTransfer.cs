@@ -35,7 +35,6 @@ internal static class BlobTransfer
         if (before is not null)
         {
             request.Headers.TryAddWithoutValidation(WirePaths.AcceptStep, WirePaths.StepName);
-            request.Headers.TryAddWithoutValidation(WirePaths.SeveralSteps, "several");
             request.Headers.IfNoneMatch.Add(new EntityTagHeaderValue($"\"{before}\""));
         }
 

@@ -14,10 +14,7 @@ internal sealed record NodeLinkOptions
     /// </summary>
     public Guid Boot { get; init; } = Guid.NewGuid();
 
-    /// <summary>
-    /// The concurrent run to connect to; empty for the run queue. If null, the seed node chooses the run, as it does for nodes
-    /// of earlier releases.
-    /// </summary>
+    /// <summary>The concurrent run to connect to; empty for the run queue. If null, the seed node chooses the run.</summary>
     public string? Lane { get; init; }
 
     /// <summary>

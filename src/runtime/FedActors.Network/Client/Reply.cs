@@ -6,10 +6,7 @@ internal enum ReplyKind
     /// <summary>No answer, a broken connection, or a refusal that may pass. The caller may retry for a limited time.</summary>
     Retryable,
 
-    /// <summary>
-    /// The seed node lacks the route, and so runs an earlier release. An unknown run gets the same answer, so ask about the run
-    /// first.
-    /// </summary>
+    /// <summary>The seed node has nothing at that path, such as no run of that name or no schema of that run.</summary>
     MissingRoute,
 
     /// <summary>The answer arrived whole, but cannot be used.</summary>

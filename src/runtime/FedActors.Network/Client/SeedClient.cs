@@ -65,7 +65,7 @@ internal sealed class SeedClient
     public Task<IReadOnlyList<RunRow>> RunsAsync(CancellationToken cancellation = default) =>
         AskAsync(AdminPaths.Runs, AdminJson.Default.IReadOnlyListRunRow, cancellation);
 
-    /// <summary>Returns a page of runs. A seed node of an earlier release ignores the filter.</summary>
+    /// <summary>Returns a page of runs.</summary>
     public Task<IReadOnlyList<RunRow>> RunsAsync(RunFilter filter, CancellationToken cancellation = default) =>
         AskAsync(AdminPaths.RunsOf(filter), AdminJson.Default.IReadOnlyListRunRow, cancellation);
 
@@ -85,9 +85,7 @@ internal sealed class SeedClient
     public Task<ModelPlace> ModelAsync(string run, int? round = null, CancellationToken cancellation = default) =>
         AskAsync(AdminPaths.Model(run, round), AdminJson.Default.ModelPlace, cancellation);
 
-    /// <summary>
-    /// Returns a run's model and the last round that counted this site's update. Seed nodes of earlier releases omit the round.
-    /// </summary>
+    /// <summary>Returns a run's model and the last round that counted this site's update.</summary>
     public Task<ModelPlace> LastModelAsync(string run, CancellationToken cancellation) =>
         AskAsync(AdminPaths.Model(run, counted: true), AdminJson.Default.ModelPlace, cancellation);
 
@@ -372,7 +370,6 @@ internal sealed class SeedClient
     {
         using var request =
             new HttpRequestMessage(method, seed.At(path)) { Version = HttpVersion.Version11, Content = body?.Invoke() };
-        request.Headers.Add(WirePaths.AcceptAddresses, Uri.UriSchemeWss);
         double mebibytes = (request.Content?.Headers.ContentLength ?? 0) / (double)(1 << 20);
         using var clock = new TransferClock(_transport.ForLink(AnswerTimeout) + (UploadTimeout * mebibytes), cancellation);
         using HttpResponseMessage response = await _transport.Bulk.SendAsync(request, clock.Token);

@@ -126,27 +126,13 @@ internal sealed class ConnectionCheck(SiteKit? kit, Invitation? invitation, Seed
         }
 
         CheckClock(http.Headers?.Date, shown, trace, report);
-
-        // An earlier release lacks the route, and says so only to a caller whose certificate it accepts.
-        bool isEarlier = kit is null
-            ? refusal is { Reason: Reasons.WrongRole, Retryable: false } : refusal?.Reason == Reasons.NotFound;
-        if (refusal is not null && !isEarlier)
+        if (refusal is not null)
         {
             throw new DialException(FaultOf(refusal));
         }
 
-        if (kit is not null || !isEarlier)
-        {
-            trace.Pass(DialStage.Identity, kit is null
-                ? $"the invitation for {invitation!.Name} is open" : $"accepted as {kit.Identity}");
-        }
-
-        if (isEarlier)
-        {
-            report.Warnings.Add("The seed node runs an earlier release, so the later stages were not tested.");
-            return null;
-        }
-
+        trace.Pass(DialStage.Identity, kit is null
+            ? $"the invitation for {invitation!.Name} is open" : $"accepted as {kit.Identity}");
         report.Leader = http.Headers!.TryGetValues(WirePaths.ProbeLeader, out IEnumerable<string>? named)
             ? SeedUri.Parse(Uri.UnescapeDataString(named.First())) : null;
         trace.Pass(DialStage.Session,

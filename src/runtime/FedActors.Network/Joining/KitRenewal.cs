@@ -12,7 +12,6 @@ internal sealed class KitRenewal(KitUpdater updater, RelayClient seeds) : IDispo
     private static readonly TimeSpan Tick = TimeSpan.FromSeconds(5), Fresh = TimeSpan.FromHours(1);
 
     private readonly CancellationTokenSource _stop = new();
-    private readonly ConcurrentDictionary<string, DateTimeOffset> _skippedUntil = new();
 
     /// <summary>Completes after disposal, once nothing writes to the kit any more.</summary>
     public Task Ended { get; private set; } = Task.CompletedTask;
@@ -44,9 +43,8 @@ internal sealed class KitRenewal(KitUpdater updater, RelayClient seeds) : IDispo
 
     public void Dispose() => _stop.Cancel();
 
-    private Task RefreshAllAsync(RelayClient all, CancellationToken stop) => Task.WhenAll(all.Each
-        .Where(seed => _skippedUntil.GetValueOrDefault(seed.Seeds[0]) <= seeds.Time.GetUtcNow())
-        .Select(seed => RefreshAsync(seed, stop)));
+    private Task RefreshAllAsync(RelayClient all, CancellationToken stop) =>
+        Task.WhenAll(all.Each.Select(seed => RefreshAsync(seed, stop)));
 
     private async Task RepeatAsync()
     {
@@ -79,11 +77,6 @@ internal sealed class KitRenewal(KitUpdater updater, RelayClient seeds) : IDispo
                 SecretFile.WritePublic(Stamp, "");
                 File.SetLastWriteTimeUtc(Stamp, seeds.Time.GetUtcNow().UtcDateTime);
             }
-        }
-        catch (Exception error) when (Reply.Classify(error) is ReplyKind.MissingRoute)
-        {
-            // A seed node of an earlier release logs each request as a refusal. The kit warns of its own expiry.
-            _skippedUntil[seed.Seeds[0]] = seeds.Time.GetUtcNow() + Fresh;
         }
         catch (Exception error) when (Reply.Classify(error) is ReplyKind.Retryable
             || error is OperationCanceledException or IOException or UnauthorizedAccessException)

@@ -36,11 +36,9 @@ internal sealed class Registrar(CertificateAuthority authority, RelayClient seed
                 await seed.PublishAsync(new Publication(all.Bulletin, []), stop);
                 confirmed.AddRange(seed.Seeds);
             }
-            catch (Exception error) when (Reply.Classify(error) is { } kind)
+            catch (Exception error) when (Reply.Classify(error) is not null)
             {
-                failures.Add($"{seed.Seeds[0]} did not confirm: "
-                    + (kind == ReplyKind.MissingRoute
-                    ? "it runs an earlier release. Upgrade it, or copy the files by hand." : error.Message));
+                failures.Add($"{seed.Seeds[0]} did not confirm: {error.Message}");
             }
         }
 

@@ -28,8 +28,8 @@ internal sealed class AdminEndpoint(ISeedView view)
     public long CodeBytesMax { get; init; }
 
     internal Task<Problem?> Status(HttpContext context) => Peer.Of(context).Identity.May(Operation.Audit)
-        ? Tell(context, Dialable(view.Status(), context), AdminJson.Default.SeedStatus)
-        : Ask(context, () => Dialable(For(context).Status(), context), AdminJson.Default.SeedStatus);
+        ? Tell(context, view.Status(), AdminJson.Default.SeedStatus)
+        : Ask(context, () => For(context).Status(), AdminJson.Default.SeedStatus);
 
     /// <summary>The leader's address if this seed node is a standby.</summary>
     internal string? OtherLeader => view.Status() is var status && status.Leader != status.Seed ? status.LeaderAddress : null;
@@ -300,11 +300,6 @@ internal sealed class AdminEndpoint(ISeedView view)
     /// <summary>Kestrel does not decode %2F, so that a run name stays one path segment. Decode it here.</summary>
     internal static string RunOf(HttpContext context) =>
         $"{context.GetRouteValue("run")}".Replace("%2F", "/", StringComparison.OrdinalIgnoreCase);
-
-    /// <summary>Commands of earlier releases fail on a wss address, so they get the one that they dialled, or none.</summary>
-    private static SeedStatus Dialable(SeedStatus status, HttpContext context) =>
-        SeedUri.Parse(status.LeaderAddress)?.IsIngress() != true || context.Request.Headers.ContainsKey(WirePaths.AcceptAddresses)
-            ? status : status with { LeaderAddress = status.Leader == status.Seed ? $"https://{context.Request.Host}" : null };
 
     private static string NameOf(HttpContext context) => Peer.Of(context).Identity.Name;
 

@@ -8,11 +8,10 @@ internal static class StepResponse
 {
     private const int PieceBytes = 1 << 16;
 
-    /// <summary>Returns the steps that answer the request, or none. An older node can apply only a single step.</summary>
+    /// <summary>Returns the steps that answer the request, or none.</summary>
     public static CodedUpdate[] For(HttpRequest request, Sha256Digest model, StepChain? chain) =>
         HttpMethods.IsGet(request.Method) && request.Headers[WirePaths.AcceptStep] == WirePaths.StepName
-        && chain?.Between(held => request.Headers.IfNoneMatch == $"\"{held}\"", model) is { } steps
-        && (request.Headers.ContainsKey(WirePaths.SeveralSteps) || steps is [{ Plan.Parts.Exact: null }]) ? steps : [];
+        && chain?.Between(held => request.Headers.IfNoneMatch == $"\"{held}\"", model) is { } steps ? steps : [];
 
     public static async Task Send(HttpContext context, Sha256Digest model, CodedUpdate[] steps, NetworkMetrics metrics)
     {

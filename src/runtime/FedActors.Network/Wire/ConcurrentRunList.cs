@@ -6,18 +6,16 @@ internal sealed record ConcurrentRunList(int Version, IReadOnlyList<string> Runs
 {
     /// <summary>
     /// The runs that are offered but do not compute, and so do not count towards <c>node.runs-max</c>. An empty name stands for
-    /// the run at the default address. Null from seed nodes of earlier releases.
+    /// the run at the default address. Null if there are none.
     /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<string>? Waiting { get; init; }
 
-    /// <summary>Changes whenever the projects may have changed. Null from seed nodes of earlier releases.</summary>
+    /// <summary>Changes whenever the projects may have changed.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public int? ProjectsVersion { get; init; }
 
-    /// <summary>
-    /// Changes when nodes must report their machines again. Null from seed nodes of earlier releases, which take no reports.
-    /// </summary>
+    /// <summary>Changes when nodes must report their machines again.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public int? MachinesVersion { get; init; }
 

@@ -33,6 +33,22 @@ internal static class ProtocolVersion
         return new Refusal(Reasons.UnsupportedVersion, detail, Retryable: true, RetryAfterMilliseconds: RetryAfterMilliseconds);
     }
 
+    /// <summary>The same check for a command or a program with an operator's kit, which cannot wait for an upgrade.</summary>
+    /// <param name="seed">The seed node's version; null if it states none.</param>
+    /// <exception cref="MalformedInputException">The seed node speaks another version.</exception>
+    public static void RequireSame(string seedName, string software, int? seed)
+    {
+        if (seed == Current)
+        {
+            return;
+        }
+
+        (string release, string outdated) = seed > Current ? ("a later", "this program") : ("an earlier", "the seed nodes");
+        throw new MalformedInputException($"seed node {seedName}",
+            $"it runs {release} release ({software}) than this program, which speaks protocol version {Current}. "
+            + $"Upgrade {outdated}.");
+    }
+
     /// <summary>Reads a version from a header or a query parameter. Returns 0 if none is stated.</summary>
     public static int Parse(string? stated) =>
         int.TryParse(stated, NumberStyles.None, CultureInfo.InvariantCulture, out int version) ? version : 0;

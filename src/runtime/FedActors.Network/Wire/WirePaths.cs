@@ -36,9 +36,6 @@ internal static class WirePaths
     /// <summary>The header of a probe's upgrade response in which a standby names the leader's address.</summary>
     public const string ProbeLeader = "Fedactors-Leader";
 
-    /// <summary>The header with which a caller states that it understands wss addresses.</summary>
-    public const string AcceptAddresses = "Fedactors-Addresses";
-
     public const string Blobs = "/v1/blobs/";
     public const string Updates = "/v1/updates/";
 
@@ -66,9 +63,6 @@ internal static class WirePaths
 
     /// <summary>The name of the delta encoding in the A-IM and IM headers.</summary>
     public const string StepName = "fedactors-step";
-
-    /// <summary>The header with which a node accepts several steps in one response, and exact buffers in them.</summary>
-    public const string SeveralSteps = "FedActors-Steps";
 
     /// <summary>
     /// The header of a session's upgrade response that gives the minimum interval between the node's pings, in milliseconds.

@@ -11,7 +11,7 @@ internal sealed class CohortMaskedSum : ISumProtocol
 
     public string? ValidateCohort(int cohort, double clipNorm) => null;
 
-    public RoundPlan Plan(RoundPlan plain, double clipNorm, Func<ClientId, Capabilities?>? capabilitiesOf) => plain;
+    public RoundPlan Plan(RoundPlan plain, double clipNorm, bool carriesMetrics) => plain;
 
     public ISumSteps CreateSteps(RoundMachine round) => new Steps(round);
 

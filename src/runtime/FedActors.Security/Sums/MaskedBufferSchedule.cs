@@ -27,7 +27,7 @@ internal sealed class MaskedBufferSchedule(RunMachine run, VersionOptions versio
                 UploadsWanted = cohort.Length,
                 UploadsMin = Math.Min(Run.Options.UploadsMin, cohort.Length),
             };
-            Run.Begin(Run.Options.Sum.Plan(plain, Run.Setting.ClipNorm, capabilitiesOf: null), now);
+            Run.Begin(Run.Options.Sum.Plan(plain, Run.Setting.ClipNorm, carriesMetrics: false), now);
         }
         else if (_trainees is { AreAllDone: true, AnyDeclined: true })
         {

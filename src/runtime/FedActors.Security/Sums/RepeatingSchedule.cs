@@ -173,7 +173,7 @@ internal sealed class RepeatingSchedule(RunMachine run, ModelShape? shape) : Syn
         int[] cohort = [.. known.Take(size).Select(site => site.Value).Order()];
         TimeSpan time = Run.Options.TaskTimeMax;
         PlannedSlot[] slots = Run.Cohorts.Select(Run.Setting, cohort, size, usual.Attempt, usual.StartedAt, time);
-        return RoundPlanner.Plan(Run.Setting, slots, Run.CapabilitiesOf, usual.Attempt, Run.Model, usual.StartedAt, time);
+        return RoundPlanner.Plan(Run.Setting, slots, usual.Attempt, Run.Model, usual.StartedAt, time);
     }
 
     /// <summary>The tasks ask for the same training, so the sites answer with the updates that they have kept.</summary>

@@ -46,11 +46,11 @@ internal sealed record SecureSum(
         return null;
     }
 
-    public RoundPlan Plan(RoundPlan plain, double clipNorm, Func<ClientId, Capabilities?>? capabilitiesOf)
+    public RoundPlan Plan(RoundPlan plain, double clipNorm, bool carriesMetrics)
     {
         if (Adaptive is { } shape)
         {
-            return PlanAdaptive(plain, shape, capabilitiesOf!);
+            return PlanAdaptive(plain, shape, carriesMetrics);
         }
 
         RoundPlan plan = PrivacyOf(clipNorm) is { } noise ? WithPrivacy(plain, noise) : plain;
@@ -60,9 +60,9 @@ internal sealed record SecureSum(
             return plan;
         }
 
-        bool hasMetrics = plan.Local is { WantsMetrics: true } or { Automatic.Validates: true } or { Automatic.Bound: not null }
-            && capabilitiesOf is not null;
-        return plan with { Masked = hasMetrics ? WithMetrics(masked, plan, capabilitiesOf!) : masked };
+        bool wantsMetrics =
+            plan.Local is { WantsMetrics: true } or { Automatic.Validates: true } or { Automatic.Bound: not null };
+        return plan with { Masked = wantsMetrics && carriesMetrics && !plan.HasRegion ? WithMetrics(masked) : masked };
     }
 
     public ISumSteps CreateSteps(RoundMachine round) =>
@@ -83,10 +83,10 @@ internal sealed record SecureSum(
         PrivacyOf(ClipNorm) is not { } privacy ? null
         : TaskFor(new RoundNumber(1), 1, default, cohort, privacy, SumNoise.ScaleFor(privacy, finest), cohort);
 
-    /// <summary>Gives sites their true weights, and the ring a layout unless an older node or a region takes part.</summary>
-    private RoundPlan PlanAdaptive(RoundPlan plain, ModelShape shape, Func<ClientId, Capabilities?> capabilitiesOf)
+    /// <summary>Gives sites their true weights, and the ring a layout unless a region takes part.</summary>
+    private RoundPlan PlanAdaptive(RoundPlan plain, ModelShape shape, bool carriesMetrics)
     {
-        if (plain.Slots.All(slot => slot.Region is null && capabilitiesOf(slot.Client) is not { AdaptsEncoding: false })
+        if (!plain.HasRegion
             && PlanFixed(plain, plain.Scale.WeightMax) is { Masked: { Setting: var setting } masked } plan
             && RingPlanner.Plan(shape, plan, setting.Encoding) is { } layout)
         {
@@ -103,7 +103,7 @@ internal sealed record SecureSum(
         {
             long fitting = Math.Min(weightMax, WeightTotalMax / round.Slots.Sum(slot => slot.Region?.Centres ?? 1));
             return (this with { Adaptive = null, Encryption = Encryption! with { WeightMax = fitting } })
-                .Plan(round, ClipNorm, capabilitiesOf);
+                .Plan(round, ClipNorm, carriesMetrics);
         }
     }
 
@@ -136,12 +136,11 @@ internal sealed record SecureSum(
         };
     }
 
-    /// <summary>Adds slots for named metrics to the vector, unless a client does not support them.</summary>
-    private static MaskedTask WithMetrics(MaskedTask masked, RoundPlan plan, Func<ClientId, Capabilities?> capabilitiesOf)
+    /// <summary>Adds slots for named metrics to the vector, if it has room for them.</summary>
+    private static MaskedTask WithMetrics(MaskedTask masked)
     {
         SecAggSetting setting =
             masked.Setting with { MetricSlots = masked.Setting.IsMasked ? MetricDigits.SlotsMax : PaillierMetricSlots };
-        bool isKnown = plan.Slots.All(slot => slot.Region is null && capabilitiesOf(slot.Client) is not { MasksMetrics: false });
-        return isKnown && setting.Validate() is null ? masked with { Setting = setting } : masked;
+        return setting.Validate() is null ? masked with { Setting = setting } : masked;
     }
 }

@@ -73,7 +73,7 @@ internal sealed class SecureSumLimits(ClientPrivacy? privacy) : SumLimits
 
     public override void OnDeclined(ClientId client, AggregatorMessage.TaskDeclined declined)
     {
-        if (RevealLimit.IsReached(declined))
+        if (declined.IsSpent)
         {
             _atRevealLimit.Add(client);
         }
@@ -91,10 +91,7 @@ internal sealed class SecureSumLimits(ClientPrivacy? privacy) : SumLimits
     }
 }
 
-/// <summary>
-/// Limits how often a site helps to unmask sums with the same update. Seed nodes of earlier releases match the refusal
-/// texts exactly, so the texts must not change.
-/// </summary>
+/// <summary>Limits how often a site helps to unmask sums with the same update.</summary>
 internal static class RevealLimit
 {
     public const int Max = 2;
@@ -107,8 +104,4 @@ internal static class RevealLimit
 
     public static string ReachedFor(RoundNumber round) =>
         $"secure aggregation: this centre has revealed shares for round {round} {Max} times, and does so no more";
-
-    /// <summary>Whether the site is at its limit. A node of an earlier release says so only in its text.</summary>
-    public static bool IsReached(AggregatorMessage.TaskDeclined declined) =>
-        declined.IsSpent || declined.Reason == ReachedFor(declined.Key.Round) || declined.Reason == ReachedForModel;
 }

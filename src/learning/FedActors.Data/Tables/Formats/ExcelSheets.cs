@@ -19,7 +19,7 @@ internal sealed class ExcelSheets(string source, TableBytes bytes, TableOptions 
     public ExcelRows OpenRows()
     {
         IExcelDataReader reader = ExcelReaderFactory.CreateReader(
-            bytes.OpenForJumps(), new ExcelReaderConfiguration { FallbackEncoding = TextEncoding.Named("windows-1252", source) });
+            bytes.OpenForJumps(), new ExcelReaderConfiguration { FallbackEncoding = TextEncoding.Find("windows-1252") });
         try
         {
             _name ??= options.Sheet ?? Find(reader);

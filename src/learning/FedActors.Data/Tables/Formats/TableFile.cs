@@ -1,7 +1,7 @@
 namespace FedActors.Data.Tables.Formats;
 
 /// <summary>
-/// Opens a table as rows of cells. It supports text in any encoding, Excel workbooks and Parquet, each optionally archived or
+/// Opens a table as rows of cells. It supports text, Excel workbooks and Parquet, each optionally archived or
 /// compressed with gzip, and folders of Parquet parts. The format is detected from the first bytes, not the file name.
 /// </summary>
 internal sealed class TableFile
@@ -9,7 +9,8 @@ internal sealed class TableFile
     private readonly string _path;
     private readonly TableBytes? _bytes;
     private readonly ExcelSheets? _sheets;
-    private Encoding? _encoding;
+    private readonly TextEncoding? _text;
+    private DecoderFallback _onInvalidBytes = DecoderFallback.ExceptionFallback;
     private Func<CellRows, CellRows> _extend = rows => rows;
 
     private TableFile(string path, TableOptions options)
@@ -33,7 +34,7 @@ internal sealed class TableFile
                 _sheets = new ExcelSheets(path, _bytes, options);
                 break;
             default:
-                _encoding = Guard(() => TextEncoding.Find(_bytes.Open, path, options.Encoding));
+                _text = Guard(() => new TextEncoding(_bytes.Open, path, "data.csv.encoding", options.Encoding));
                 break;
         }
     }
@@ -52,44 +53,27 @@ internal sealed class TableFile
     /// <summary>The worksheet that was selected automatically, if it is not the first; otherwise null.</summary>
     public string? Sheet => _sheets?.Found;
 
-    /// <summary>Names the encoding that was assumed for text that is not UTF-8 and has no byte-order mark; else null.</summary>
-    public string? EncodingNote { get; private set; }
-
-    /// <inheritdoc cref="TableProfile.LegacyEncoding"/>
-    public string? DetectedEncoding => EncodingNote is null ? null : LegacyEncoding.GetName(_encoding!);
-
-    /// <summary>Whether the text is UTF-8 with a few invalid bytes.</summary>
-    public bool IsDamaged { get; private set; }
-
     public static TableFile Open(string path, TableOptions options) => new(path, options);
 
-    /// <summary>
-    /// Runs a function that reads the whole file, and runs it again with another encoding if the text turns out not to be
-    /// UTF-8.
-    /// </summary>
+    /// <summary>Runs a function that reads the whole file, and names the line of any bytes that the encoding lacks.</summary>
     public T ReadWhole<T>(Func<T> read)
     {
         try
         {
             T found = read();
 
-            // Later reads cannot be retried with another encoding, so they use a decoder that does not throw.
-            _encoding = _encoding is UTF8Encoding ? new UTF8Encoding(false) : _encoding;
+            // A later read meets invalid bytes only if the file has changed, which its caller reports.
+            _onInvalidBytes = DecoderFallback.ReplacementFallback;
             return found;
         }
-        catch (DecoderFallbackException)
+        catch (DecoderFallbackException) when (_text is not null)
         {
-            _encoding = TextEncoding.Fallback(_bytes!.Open, _path);
-            IsDamaged = _encoding is UTF8Encoding;
-            EncodingNote = IsDamaged ? null : $"the text is not UTF-8 and is read as {LegacyEncoding.GetName(_encoding)}; "
-                + "set data.csv.encoding to use another encoding";
-            return read();
+            throw _text.DescribeInvalidBytes();
         }
     }
 
     /// <param name="delimiter">The field delimiter; null if it is not known yet.</param>
-    public TextReader OpenText(char? delimiter = null) =>
-        new BoundedText(new StreamReader(_bytes!.Open(), _encoding!, detectEncodingFromByteOrderMarks: true, bufferSize: 1 << 16), _path, delimiter);
+    public TextReader OpenText(char? delimiter = null) => new BoundedText(_text!.Open(_onInvalidBytes), _path, delimiter);
 
     /// <param name="delimiter">The field delimiter of a text file. A space character matches any run of spaces.</param>
     public CellRows OpenRows(char delimiter) => _extend(Guard<CellRows>(() => Kind switch

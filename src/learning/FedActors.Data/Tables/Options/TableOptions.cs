@@ -114,7 +114,7 @@ internal sealed record TableOptions
     /// <summary>Whether 01/02/2024 is 1 February or 2 January; null to detect it.</summary>
     public DateOrder? Dates { get; init; }
 
-    /// <summary>The name of the text encoding, such as windows-1250; null to detect it.</summary>
+    /// <summary>The name of the text encoding, such as windows-1252; null for UTF-8. A byte order mark overrides it.</summary>
     public string? Encoding { get; init; }
 
     /// <summary>The worksheet to read; null to use the first worksheet that has the label column.</summary>

@@ -19,8 +19,6 @@ internal static class TableNotes
         Say(file.SkippedFiles.Count > 0, $"files that are not Parquet are skipped: {Quote.List(file.SkippedFiles)}");
         Say(file.Parquet is { Unread.Count: > 0 }, $"columns of lists, maps or other compound values are read as empty: {Quote.List(file.Parquet?.Unread ?? [])}");
         Say(file.Sheet is not null, $"the table is in the sheet \"{file.Sheet}\"; set data.csv.sheet to use another");
-        Say(file.EncodingNote is not null, file.EncodingNote!);
-        Say(file.IsDamaged, "the text is UTF-8 except for a few invalid bytes, which are replaced by \uFFFD");
         Say(file.Kind == TableFileKind.Text && layout.Delimiter != ',' && options.Delimiter is null, $"fields are separated by {NameOf(layout.Delimiter)}");
         Say(layout.HeaderLine == 0, $"there is no header line: the columns are called c1 to c{layout.Names.Count}");
         Say(layout.HeaderLine > 1, $"the column names are on line {layout.HeaderLine}");

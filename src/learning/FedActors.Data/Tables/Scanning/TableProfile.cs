@@ -14,14 +14,11 @@ internal sealed record TableProfile
     /// <summary>Notes for the user about how the file was read, such as an unusual delimiter or skipped rows.</summary>
     public IReadOnlyList<string> Format { get; init; } = [];
 
-    /// <inheritdoc cref="TableFile.EncodingNote"/>
-    public string? EncodingNote { get; init; }
-
-    /// <summary>The name of the encoding that was detected because the text is not UTF-8; otherwise null.</summary>
-    public string? LegacyEncoding { get; init; }
+    /// <summary>The encoding that a setting states for a text file; otherwise null.</summary>
+    public string? StatedEncoding { get; init; }
 
     /// <summary>A sentence, possibly empty, for a message about a name that a wrong encoding may have garbled.</summary>
-    public string EncodingHint => EncodingNote is null ? "" : $" Note that {EncodingNote}.";
+    public string EncodingHint => StatedEncoding is null ? "" : $" Note that data.csv.encoding is {StatedEncoding}.";
 
     /// <summary>The reader's choices about rows and cells.</summary>
     public IReadOnlyList<ReaderDecision> Decisions { get; init; } = [];
@@ -30,11 +27,7 @@ internal sealed record TableProfile
     public IReadOnlyList<string> Notes => [.. Format, .. Decisions.Select(decision => $"{decision}")];
 
     /// <summary>The notes that concern skipped rows and suspicious values. These notes also apply to prediction.</summary>
-    public IReadOnlyList<string> Surprises =>
-    [
-        .. EncodingNote is null ? [] : (string[])[EncodingNote],
-        .. Decisions.Where(each => each.AffectsPrediction).Select(each => $"{each}"),
-    ];
+    public IReadOnlyList<string> Surprises => [.. Decisions.Where(each => each.AffectsPrediction).Select(each => $"{each}")];
 
     /// <summary>
     /// The configured missing-value markers, as in <see cref="TableOptions.MissingWords"/>; empty if there are none.
