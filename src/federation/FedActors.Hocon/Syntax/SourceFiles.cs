@@ -158,31 +158,45 @@ internal sealed record Source(string Name, string Text, string? Directory, bool 
 /// <summary>Decodes a file as UTF-8, or as its byte order mark says.</summary>
 internal static class FileText
 {
-    private static readonly UTF8Encoding StrictUtf8 = new(encoderShouldEmitUTF8Identifier: true, throwOnInvalidBytes: true);
+    // Check for UTF-32 first, because its little-endian byte-order mark starts with the UTF-16 little-endian mark.
+    private static readonly Encoding[] Marked =
+    [
+        new UTF32Encoding(bigEndian: false, byteOrderMark: true, throwOnInvalidCharacters: true),
+        new UTF32Encoding(bigEndian: true, byteOrderMark: true, throwOnInvalidCharacters: true),
+        new UnicodeEncoding(bigEndian: false, byteOrderMark: true, throwOnInvalidBytes: true),
+        new UnicodeEncoding(bigEndian: true, byteOrderMark: true, throwOnInvalidBytes: true),
+    ];
+
+    private static readonly UTF8Encoding StrictUtf8 = new(encoderShouldEmitUTF8Identifier: false, throwOnInvalidBytes: true);
 
     public static string Decode(byte[] bytes, string shown)
     {
         if (bytes is [0, not 0, ..] or [not 0, 0, ..])
         {
-            throw new HoconException(
-                new HoconOrigin(shown, 1, 1), "",
+            throw new HoconException(new HoconOrigin(shown, 1, 1), "",
                 "found zero bytes, like UTF-16 without a byte order mark; save the file as UTF-8.");
         }
 
+        var encoding = Marked.FirstOrDefault(e => bytes.AsSpan().StartsWith(e.Preamble)) ?? StrictUtf8;
         try
         {
-            using var reader = new StreamReader(new MemoryStream(bytes), StrictUtf8);
-            return reader.ReadToEnd();
+            return encoding.GetString(bytes);
         }
-        catch (DecoderFallbackException)
+        catch (DecoderFallbackException e) when (encoding == StrictUtf8)
         {
-            throw NotUtf8(bytes, shown);
+            throw NotUtf8(bytes, Math.Clamp(e.Index, 0, bytes.Length - 1), shown);
+        }
+        catch (DecoderFallbackException e)
+        {
+            throw new HoconException(
+                new HoconOrigin(shown, 0, 0), "",
+                    $"found bytes at offset {e.Index} that are not valid {encoding.WebName}, the encoding indicated by the "
+                    + "file's byte-order mark; save the file as UTF-8.");
         }
     }
 
-    private static HoconException NotUtf8(byte[] bytes, string shown)
+    private static HoconException NotUtf8(byte[] bytes, int index, string shown)
     {
-        System.Text.Unicode.Utf8.ToUtf16(bytes, new char[bytes.Length], out var index, out _, replaceInvalidSequences: false);
         var before = bytes.AsSpan(0, index);
         var line = before.Count((byte)'\n') + 1;
         var lineStart = before.LastIndexOf((byte)'\n') + 1;
