@@ -155,7 +155,7 @@ internal sealed record Source(string Name, string Text, string? Directory, bool 
     }
 }
 
-/// <summary>Decodes a file as UTF-8, or as the UTF-16 or UTF-32 that Windows editors may save.</summary>
+/// <summary>Decodes a file as UTF-8, or as its byte order mark says.</summary>
 internal static class FileText
 {
     // Check for UTF-32 first, because its little-endian byte-order mark starts with the UTF-16 little-endian mark.
@@ -171,7 +171,13 @@ internal static class FileText
 
     public static string Decode(byte[] bytes, string shown)
     {
-        var encoding = Marked.FirstOrDefault(e => bytes.AsSpan().StartsWith(e.Preamble)) ?? WithoutMark(bytes);
+        if (bytes is [0, not 0, ..] or [not 0, 0, ..])
+        {
+            throw new HoconException(new HoconOrigin(shown, 1, 1), "",
+                "found zero bytes, like UTF-16 without a byte order mark; save the file as UTF-8.");
+        }
+
+        var encoding = Marked.FirstOrDefault(e => bytes.AsSpan().StartsWith(e.Preamble)) ?? StrictUtf8;
         try
         {
             return encoding.GetString(bytes);
@@ -188,17 +194,6 @@ internal static class FileText
                     + "file's byte-order mark; save the file as UTF-8.");
         }
     }
-
-    /// <summary>
-    /// Detects the encoding of a file without a byte-order mark. A configuration begins with ASCII characters, which in UTF-16
-    /// have a zero in every other byte (RFC 4627, section 3).
-    /// </summary>
-    private static Encoding WithoutMark(byte[] bytes) => bytes switch
-    {
-        [not 0, 0, not 0, 0, ..] => Marked[2],
-        [0, not 0, 0, not 0, ..] => Marked[3],
-        _ => StrictUtf8,
-    };
 
     private static HoconException NotUtf8(byte[] bytes, int index, string shown)
     {
