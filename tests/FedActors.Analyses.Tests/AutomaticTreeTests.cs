@@ -75,17 +75,13 @@ public sealed class AutomaticTreeTests
     }
 
     [Theory]
-    [InlineData(36, 3, false, "there are too few")]
-    [InlineData(600, 2, false, "too few sites may score")]
-    [InlineData(600, 3, true, "earlier release")]
-    public void A_run_that_cannot_validate_states_its_fall_back(int rows, int scoring, bool hasOlderNode, string cause)
+    [InlineData(36, 3, "there are too few")]
+    [InlineData(600, 2, "too few sites may score")]
+    public void A_run_that_cannot_validate_states_its_fall_back(int rows, int scoring, string cause)
     {
         var table = BoostTable.Untidy(3, rows, 2);
 
-        BoostOutcome outcome =
-            table.Train(
-                Automatic(table), table.Study.With(Capability.TreeTrial, !hasOlderNode) with { CellMin = 5 },
-                Sites(table, scoring));
+        BoostOutcome outcome = table.Train(Automatic(table), table.Study with { CellMin = 5 }, Sites(table, scoring));
 
         Assert.Null(outcome.Choice!.Losses);
         Assert.Contains(Warnings(table, Automatic(table), outcome),

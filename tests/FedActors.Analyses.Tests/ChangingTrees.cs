@@ -20,7 +20,7 @@ internal sealed record ChangingTrees(BoostTable Table, int[][] Sites, TreeOption
     /// <summary>Whether the seed node and the first site lose their memory after some sums.</summary>
     public Func<int, bool> Restarts { get; init; } = _ => false;
 
-    public Study Study { get; init; } = Table.Study.With(Capability.StaggeredTrees) with { Core = [], CellMin = 5 };
+    public Study Study { get; init; } = Table.Study with { Core = [], CellMin = 5 };
 
     public (TreeModel Model, int Sums, long Values) Train()
     {

@@ -35,8 +35,8 @@ public sealed class ChangingTreesTests
         ChangingTrees run = Untidy(2);
         run = run with { Options = run.Options with { Depth = 3 } };
 
-        Study earlier = run.Study.With(Capability.StaggeredTrees, isUsed: false) with { Core = null };
-        Assert.Equal(Describe(run with { Study = earlier }), Describe(run));
+        Study ofFixedSites = run.Study with { Core = null };
+        Assert.Equal(Describe(run with { Study = ofFixedSites }), Describe(run));
     }
 
     [Fact]
@@ -44,8 +44,8 @@ public sealed class ChangingTreesTests
     {
         ChangingTrees run = Clusters(2, (_, random) => random.Next(2));
 
-        Study earlier = run.Study.With(Capability.StaggeredTrees, isUsed: false);
-        Assert.InRange(run.Train().Sums, 1, 0.25 * (run with { Study = earlier }).Train().Sums);
+        Study ofFixedSites = run.Study with { Core = null };
+        Assert.InRange(run.Train().Sums, 1, 0.25 * (run with { Study = ofFixedSites }).Train().Sums);
     }
 
     [Theory]

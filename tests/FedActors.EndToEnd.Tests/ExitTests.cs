@@ -45,19 +45,18 @@ public sealed partial class ExitTests
         [typeof(SiteScore)] = "By Value",
         [typeof(CentreReport)] = "Accuracy Loss Metrics PersonalAccuracy PersonalLoss Round Rows Scores",
         [typeof(SiteTable)] =
-            "AuthorsFit Capabilities CellMin ChecksEvents ChecksOutcomes Classes Columns Confirmations Consent FixedTerms "
-            + "ForecastsFromOrigin "
-            + "GivesSums GroupName GroupSize GrowsTrial HasDependentRows HasPeaks HasRareClass HasSeriesDates HoldOut "
+            "AuthorsFit CellMin Classes Columns Confirmations Consent FixedTerms "
+            + "GivesSums GroupName GroupSize HasDependentRows HasPeaks HasRareClass HasSeriesDates HasTimes HoldOut "
             + "IdleConsent IsGrey IsSmall "
             + "Label Lacks Magnitude Memory MissingWords Offer Parts Picture Privacy RowsMagnitude RowsPerPerson SeriesColumn "
-            + "SitesMin StaggersTrees StatesClasses Stride WithholdsClasses WithholdsNewWords",
+            + "SitesMin StatesClasses Stride WithholdsClasses WithholdsNewWords",
         [typeof(ValueOffer)] = "Answers Asks Key Tags",
         [typeof(SiteConsent)] = "AllowsRepeats History IsGiven SitesMin",
         [typeof(CohortHistory)] = "Core Groups Latest Revealed Settled",
         [typeof(SiteStatement)] = "Consents OwnSums Removals Time",
         [typeof(RowMemory)] = "HeldBackMax IsLost IsUnrecognised",
         [typeof(SiteHoldOut)] = "HasCopies HasGroups IsNeeded",
-        [typeof(SitePrivacy)] = "After Before Colluders Excess HasGroups Recipe RecordsUnits Stored",
+        [typeof(SitePrivacy)] = "After Before Colluders Excess HasGroups Stored",
         [typeof(FedActors.Analyses.Primitive.BudgetBalance)] = "Delta EpsilonMax Left Spent",
         [typeof(SiteColumn)] =
             "Calendar Choice HasNewWords HasOffsets HasOther HasOwnValues IsBinary IsLongList IsPercent IsStamp IsText IsTicked "

@@ -24,12 +24,12 @@ public sealed class ConsentTests
     }
 
     [Fact]
-    public void Analyses_and_older_nodes_keep_fixed_sites()
+    public void Analyses_and_sites_without_terms_keep_fixed_sites()
     {
         using var sites = new ChangingSites("abcd");
-        (string, SiteTable) older = ("d", sites.Describe("d")[0].Table with { Consent = null });
+        (string, SiteTable) region = ("d", sites.Describe("d")[0].Table with { Consent = null });
 
-        Assert.Null(StudyCore.Choose([.. sites.Describe("abc"), older], isMasked: true));
+        Assert.Null(StudyCore.Choose([.. sites.Describe("abc"), region], isMasked: true));
         Refuses("only with fixed sites", () => sites.Start("abc", core: "", ChangingSites.Analysis).Sum());
     }
 

@@ -103,23 +103,16 @@ public sealed class HoldOutTests : IDisposable
     }
 
     [Theory]
-    [InlineData(false, false, false, false)]
-    [InlineData(true, false, false, true)]
-    [InlineData(false, true, false, true)]
-    [InlineData(true, false, true, false)]
-    [InlineData(true, true, true, false)]
-    public void A_study_shares_the_hold_out_if_it_asks_or_needs_to_and_every_node_can(
-        bool asks, bool needs, bool hasEarlierNode, bool shares)
+    [InlineData(false, false, false)]
+    [InlineData(true, false, true)]
+    [InlineData(false, true, true)]
+    public void A_study_shares_the_hold_out_if_it_asks_or_needs_to(bool asks, bool needs, bool shares)
     {
         var table = new SiteTable("died", []) { HoldOut = new(needs, HasCopies: false) };
-        (string, SiteTable)[] sites = [("north", table), ("south", hasEarlierNode ? table with { HoldOut = null } : table)];
         var trees = new AnalysisSpec("trees", "trees", new Dictionary<string, IReadOnlyList<string>>());
         var plan = new StudyPlan([trees]) { SharesHoldOut = asks };
 
-        Study study = new SplitAgreement(sites).Apply(plan, new Study([], ["north", "south"]));
-
-        Assert.Equal(shares, new EditionAgreement(plan, sites).Agree().Has(Capability.SharedHoldOut));
-        Assert.Equal(needs && hasEarlierNode, study.Findings is [Finding.EarlierSplit { Sites: ["south"] }]);
+        Assert.Equal(shares, new StudyChoices(plan, [table, table]).Apply(new Study([], ["north", "south"])).SharesHoldOut);
     }
 
     private static ulong[] DrawRows(Random random, int count) =>

@@ -57,9 +57,6 @@ internal sealed class MaskedSites : IDisposable
         return this;
     }
 
-    /// <summary>Changes a site's description of its table on the way to the seed node.</summary>
-    public Func<string, SiteTable, SiteTable> Describes { get; set; } = (_, table) => table;
-
     /// <summary>Whether each answer is lost once, after which all nodes and the seed node restart.</summary>
     public bool Restarts { get; init; }
 
@@ -122,7 +119,7 @@ internal sealed class MaskedSites : IDisposable
         }).Aggregate((sum, answer) => [.. sum.Zip(answer, (a, b) => a + b)]);
 
         Study study = StudyMerge.Run(run.Plan, StudyNeeds.Of(run.Plan, run.Methods),
-            [.. Names.Zip(sites, (name, site) => (name, Describes(name, StudyDescription.Of(site.Part.Data!.Study!.Table, 5))))]);
+            [.. Names.Zip(sites, (name, site) => (name, StudyDescription.Of(site.Part.Data!.Study!.Table, 5)))]);
         StudySource Lead() => run.SourceFor(study with { IsMasked = IsMasked });
         StudySource source = Lead();
         byte[] state = source.Start();

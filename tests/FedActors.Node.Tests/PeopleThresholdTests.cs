@@ -116,15 +116,6 @@ public sealed class PeopleThresholdTests
         Assert.Contains("Each leaf has at least 25 rows", trees.Method);
     }
 
-    [Fact]
-    public void With_an_older_node_answers_keep_their_layout_and_the_threshold_rises()
-    {
-        using MaskedSites sites = Sites(5, _ => 3);
-        sites.Describes = (site, table) => site == "a" ? table with { RowsPerPerson = null } : table;
-        StudyResult result = sites.Ask();
-        Assert.Equal((13, false), (result.Study.CellMin, result.Study.CountsPeople));
-    }
-
     private static AnalysisResult Result(MaskedSites sites, string analysis) => sites.Ask(null, analysis).Analyses[0];
 
     private static string Describe(string column, string more = "") =>

@@ -27,15 +27,13 @@ public sealed class PrivateCoreTests : IDisposable
     }
 
     [Fact]
-    public void Earlier_nodes_and_shared_noise_keep_the_sites_fixed_and_the_result_says_why()
+    public void Shared_noise_keeps_the_sites_fixed_and_the_result_says_why()
     {
-        Study earlier = Agree(Review("d").Statement with { Consent = null });
         _sites.Changes.Add("node.policy.colluders=1");
         _run = Read("person-privacy.colluders = 1");
         Study shared = Agree(Review("d").Statement);
 
-        Assert.All([earlier, shared], study => Assert.True(study is { Core: null, Edition.Recipe: PrivateRecipe.Reviewed }));
-        Assert.Contains("of d run an earlier release", Assert.Single(earlier.Notes!));
+        Assert.True(shared is { Core: null, Recipe: PrivateRecipe.Reviewed });
         Assert.Contains("share the noise", Assert.Single(shared.Notes!));
     }
 
@@ -80,7 +78,7 @@ public sealed class PrivateCoreTests : IDisposable
         Assert.Equal(PrivateSites.Names, grown.Privacy!.Budgets!.Keys);
         Assert.Throws<AgreementException>(() => growth.Review("d", Review("d", "data.csv.group=null").Statement));
         SiteContext site = _sites.Open("d");
-        Assert.Null(Review("d").Reserve(PrivateSites.Names, study.Privacy!.Colluders, study.Edition.Recipe, core: study.Core));
+        Assert.Null(Review("d").Reserve(PrivateSites.Names, study.Privacy!.Colluders, study.Recipe, core: study.Core));
         Assert.Equal(_run.PrivateStudy()!.QuestionOf(study), Assert.Single(site.Ledgers.Private(site.Options).Reserved).Question);
     }
 

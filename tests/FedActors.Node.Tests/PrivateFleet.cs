@@ -24,7 +24,7 @@ internal sealed class PrivateFleet(PrivateStudy study, double[][][] tables)
     public StudyResult Run(Func<Query?, Attendee[]> attend)
     {
         Study Agree(IEnumerable<string> sites) =>
-            study.For([.. sites], isMasked: true, PersonPrivacy.AllSites).WithRecipe(PrivateRecipe.Elastic) with { Core = [] };
+            study.For([.. sites], isMasked: true, PersonPrivacy.AllSites) with { Recipe = PrivateRecipe.Elastic, Core = [] };
         (Sums, Drawn) = (0, [.. tables.Select(_ => new List<NoisyAnswer>())]);
         var sites = tables.Select((rows, site) => new PrivateAnswerer(
             study, Agree([$"{site}"]) with { OwnPlace = 0 }, new([.. rows.Select(row => new[] { row })]),

@@ -119,26 +119,24 @@ public sealed class PrivateOutcomeTests : IDisposable
     }
 
     [Fact]
-    public void An_earlier_node_is_named_and_its_recipe_stays_free_after_the_upgrade()
+    public void Answers_that_were_paid_for_under_the_first_recipe_stay_free()
     {
         using var sites = new PrivateSites();
         StudyOptions run = PrivateSites.Run(AtSites);
         SiteTable State(string site) => sites.Review(run, site).Data!.Private!.Statement;
-        SiteTable earlier = State("d") with { Privacy = State("d").Privacy! with { Recipe = PrivateRecipe.First } };
-        Study mixed = SitePrivacy.Merge(run.PrivateStudy()!, isMasked: true,
-            [.. PrivateSites.Names.Select(site => (site, site == "d" ? earlier : State(site)))]);
+        Study agreed =
+            SitePrivacy.Merge(run.PrivateStudy()!, isMasked: true, [.. PrivateSites.Names.Select(site => (site, State(site)))]);
 
-        StudyResult first = PrivateTrial.Lead(run.QueriesFor(mixed), query =>
+        StudyResult first = PrivateTrial.Lead(run.QueriesFor(agreed with { Recipe = PrivateRecipe.First }), query =>
         {
             Assert.DoesNotMatch("(?i)recipe|weights|reserved|review|floor", Encoding.UTF8.GetString(query));
             return sites.Answers(run, query);
         });
         StudyResult repeated = sites.Ask(run);
 
-        Assert.True(first.Analyses[0].Findings is [Finding.EarlierRecipe { Sites: ["d"] }]);
         Assert.True(repeated.Analyses[0].Findings is [Finding.EarlierRecipe { Sites: [] }]);
         Assert.Equal(StudyModels.Find(first)!.Digest, StudyModels.Find(repeated)!.Digest);
-        Assert.Equal(PrivateRecipe.Reviewed, sites.Ask(PrivateSites.Run($"{AtSites}, seed = 2", "next")).Study.Edition.Recipe);
+        Assert.Equal(PrivateRecipe.Reviewed, sites.Ask(PrivateSites.Run($"{AtSites}, seed = 2", "next")).Study.Recipe);
     }
 
     [Theory]

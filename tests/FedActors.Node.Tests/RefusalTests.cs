@@ -14,13 +14,13 @@ public sealed class RefusalTests
     [InlineData("NoColumn", "Did you mean \"outcome\"?", "threads=1", "outcme")]
     [InlineData("NoColumn", "no such column", "threads=1", null, "weight > 1")]
     [InlineData("NoDataSet", "no data set named lungs", "threads=1", null, null, "lungs")]
-    public void A_refusal_has_the_same_cause_as_its_text_from_an_older_node(
+    public void A_refusal_has_a_cause_and_a_text(
         string cause, string text, string setting, string? label = null, string? where = null, string? set = null)
     {
         SiteDecision decision = Review(new DataRequest { Label = label, Where = where, Set = set }, setting);
 
         Assert.Contains(text, decision.Flaw, StringComparison.Ordinal);
-        Assert.Equal((cause, cause), ($"{decision.Cause}", $"{LegacyDecisions.CauseOf(decision.Flaw!)}"));
+        Assert.Equal(cause, $"{decision.Cause}");
     }
 
     [Fact]
@@ -60,7 +60,7 @@ public sealed class RefusalTests
     {
         SiteDecision busy = Review(DataRequest.None, "threads=1", hasPlace: false);
 
-        Assert.Equal((DeclineCause.Busy, DeclineCause.Busy), (busy.Cause, LegacyDecisions.CauseOf(busy.Flaw!)));
+        Assert.Equal(DeclineCause.Busy, busy.Cause);
         Assert.Equal(DeclineCause.Policy, Review(DataRequest.None, "node.policy.runs=[other]", hasPlace: false).Cause);
     }
 

@@ -151,18 +151,6 @@ public sealed class SiteAccountTests : IDisposable
         Assert.True(_sites.Ask(Next).Study.Privacy!.HasGroups);
     }
 
-    [Fact]
-    public void A_seed_node_claims_no_people_for_the_stored_answers_of_an_earlier_node()
-    {
-        _sites.Ask(Run(Count));
-        SiteTable told = _sites.Review(Run(Count)).Data!.Private!.Statement;
-        bool Claims(bool records) => SitePrivacy.Merge(Run(Count).PrivateStudy()!, isMasked: true,
-            [.. Names.Select(site => (site, told with { Privacy = told.Privacy! with { RecordsUnits = records } }))])
-                .Privacy!.HasGroups;
-
-        Assert.Equal((true, false), (Claims(records: true), Claims(records: false)));
-    }
-
     [Theory]
     [InlineData(false)]
     [InlineData(true)]

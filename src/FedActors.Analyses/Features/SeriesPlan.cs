@@ -24,7 +24,7 @@ internal sealed record SeriesPlan(string Time, SeriesClock Clock, double Step, i
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public TimeKind? Calendar { get; init; }
 
-    /// <summary>Whether the forecast was trained with <see cref="Capability.LocalCalendar"/>.</summary>
+    /// <summary>Whether the forecast was trained with <see cref="Study.UsesLocalCalendar"/>.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool HasLocalCalendar { get; init; }
 

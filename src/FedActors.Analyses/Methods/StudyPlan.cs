@@ -18,7 +18,7 @@ internal sealed record StudyPlan(IReadOnlyList<AnalysisSpec> Analyses)
     /// <summary>The setting that has <see cref="ScoredRuns"/>.</summary>
     public const string RunsSetting = "scored-runs";
 
-    /// <summary>The settings from which <see cref="NeedsForScoring"/> follows.</summary>
+    /// <summary>The settings that say how a scored forecast was trained. The digests of approvals cover them.</summary>
     public const string LocalCalendarSetting = "local-calendar", BoundedCorrectionsSetting = "bounded-corrections";
 
     /// <summary>Whether the run is a count. Sites then keep one row per person, so every rule on rows counts people.</summary>
@@ -70,13 +70,8 @@ internal sealed record StudyPlan(IReadOnlyList<AnalysisSpec> Analyses)
     public bool RefitsLatest() => this is { TrainsModel: true, Forecasts: false, Privacy: null, Validation: null }
         && !Analyses[0].Settings.ContainsKey("best-by") && Analyses[0].Settings.GetValueOrDefault("test-share") is not ["0"];
 
-    /// <summary>Whether the run scores a forecast that a node without the capability would misread.</summary>
-    public bool NeedsForScoring(Capability capability) => ScoresModel && capability switch
-    {
-        Capability.LocalCalendar => Analyses[0].Settings.ContainsKey(LocalCalendarSetting),
-        Capability.BoundedCorrections => Analyses[0].Settings.ContainsKey(BoundedCorrectionsSetting),
-        _ => false,
-    };
+    /// <summary>Whether the run scores a model whose analysis has this setting.</summary>
+    public bool ScoresWith(string setting) => ScoresModel && Analyses[0].Settings.ContainsKey(setting);
 
     /// <summary>The run's <c>person-privacy</c>; null if results are exact.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]

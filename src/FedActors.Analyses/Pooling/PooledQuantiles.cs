@@ -12,9 +12,7 @@ internal sealed class PooledQuantiles(Study study, bool keepsExtremes = false)
     private const string Counts = "bin counts", Beyond = "people beyond the bins";
 
     private readonly int _threshold = keepsExtremes ? 1 : Extremes.ChooseThreshold(study.Fit.PeopleMin);
-
-    // Nodes of earlier releases count only rows here.
-    private readonly bool _countsPeople = study.Fit.CountsPeople && study.Uses(Capability.ProtectedEdges);
+    private readonly bool _countsPeople = study.Fit.CountsPeople && !keepsExtremes;
 
     /// <summary>
     /// Whether a straggler counts only its share of the rows after the first round. That round has fixed the ranks, and the later

@@ -54,19 +54,16 @@ public sealed partial record Study(IReadOnlyList<StudyColumn> Columns, IReadOnly
     [JsonInclude, JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     internal int RowsPerPerson { get; init; }
 
-    /// <summary>What the releases of the sites' nodes, and that of a stored run, allow.</summary>
-    internal Edition Edition { get; init; } = Edition.Unmarked;
-
     /// <summary>The name of <c>data.csv.group</c>, if a model reads each group's past; otherwise null.</summary>
-    [JsonInclude, JsonPropertyOrder(AmongSwitches), JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    [JsonInclude, JsonPropertyOrder(AtGroupName), JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     internal string? GroupName { get; init; }
 
     /// <summary>The label's classes whose rows the sites leave out, because too few people have them; null for none.</summary>
-    [JsonInclude, JsonPropertyOrder(AfterSwitches), JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    [JsonInclude, JsonPropertyOrder(AfterChoices), JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     internal IReadOnlyList<string>? ScarceClasses { get; init; }
 
     /// <summary>The sites that do their full work in every sum, if the others may change; null if none may.</summary>
-    [JsonInclude, JsonPropertyOrder(AfterSwitches), JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    [JsonInclude, JsonPropertyOrder(AfterChoices), JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     internal IReadOnlyList<string>? Core { get; init; }
 
     /// <summary>At the seed node, the sites that answer the next query; null if the study has fixed sites.</summary>
@@ -79,37 +76,37 @@ public sealed partial record Study(IReadOnlyList<StudyColumn> Columns, IReadOnly
     internal int MaskedSitesMin => SecAggSetting.CountSitesMin(Core?.Count);
 
     /// <summary>How often the fit has begun again. A site drops what it has cached whenever the study changes.</summary>
-    [JsonInclude, JsonPropertyOrder(AfterSwitches), JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    [JsonInclude, JsonPropertyOrder(AfterChoices), JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     internal int Restarts { get; init; }
 
     /// <summary>At the seed node, returns a study with what the named newcomer adds to its columns and thresholds.</summary>
     internal Func<Study, string, Study>? Widen { get; init; }
 
     /// <summary>Whether a site holds out whole groups.</summary>
-    [JsonInclude, JsonPropertyOrder(AfterSwitches), JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    [JsonInclude, JsonPropertyOrder(AfterChoices), JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     internal bool HasGroups { get; init; }
 
     /// <summary>What the model's file records of its test rows; null for nothing.</summary>
-    [JsonInclude, JsonPropertyOrder(AfterSwitches), JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    [JsonInclude, JsonPropertyOrder(AfterChoices), JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     internal SplitRecord? Split { get; init; }
 
     /// <summary>The findings on the sites' columns; null if there are none, and in queries.</summary>
-    [JsonInclude, JsonPropertyOrder(AfterSwitches), JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    [JsonInclude, JsonPropertyOrder(AfterChoices), JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     internal IReadOnlyList<Finding>? Findings { get; init; }
 
     /// <summary>What the sites have confirmed about their tables; null if nothing, and in queries.</summary>
-    [JsonInclude, JsonPropertyOrder(AfterSwitches), JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    [JsonInclude, JsonPropertyOrder(AfterChoices), JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     internal IReadOnlyList<Confirmation>? Confirmations { get; init; }
 
     /// <summary>Those of the <see cref="Notes"/> that need no action; null if there are none, and in queries.</summary>
-    [JsonInclude, JsonPropertyOrder(AfterSwitches), JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    [JsonInclude, JsonPropertyOrder(AfterChoices), JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     internal IReadOnlyList<string>? Remarks { get; init; }
 
     /// <summary>
     /// The threshold for a model of tables that belong to the run's author; otherwise null. The author gets all other figures
     /// without a threshold.
     /// </summary>
-    [JsonInclude, JsonPropertyOrder(AfterSwitches), JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    [JsonInclude, JsonPropertyOrder(AfterChoices), JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     internal FitThreshold? AuthorsFit { get; init; }
 
     /// <summary>At the seed node, agrees on the study again without <see cref="AuthorsFit"/>, for a run that began so.</summary>
@@ -131,18 +128,18 @@ public sealed partial record Study(IReadOnlyList<StudyColumn> Columns, IReadOnly
     /// <summary>
     /// The site-specific markers for missing values, which are recorded in a trained model's file; null if there are none.
     /// </summary>
-    [JsonInclude, JsonPropertyOrder(AfterSwitches), JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    [JsonInclude, JsonPropertyOrder(AfterChoices), JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     internal IReadOnlyList<string>? MissingWords { get; init; }
 
     /// <summary>The run's <c>data.derive</c>, which model files record; null if it has none.</summary>
-    [JsonInclude, JsonPropertyOrder(AfterSwitches), JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    [JsonInclude, JsonPropertyOrder(AfterChoices), JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     internal IReadOnlyDictionary<string, string>? Derived { get; init; }
 
     /// <summary>For one model, the pooled constants of each <c>scale</c> and <c>ns</c> term; null until they are known.</summary>
     internal IReadOnlyDictionary<string, double[]>? Constants { get; init; }
 
     /// <summary>The guarantee of a run with <c>person-privacy</c>; null if results are exact.</summary>
-    [JsonInclude, JsonPropertyOrder(AfterSwitches), JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    [JsonInclude, JsonPropertyOrder(AfterChoices), JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     internal StudyGuarantee? Privacy { get; init; }
 
     /// <summary>In a private study, this site's place in <see cref="Sites"/>; null if it gives no figures by site.</summary>
@@ -168,12 +165,6 @@ public sealed partial record Study(IReadOnlyList<StudyColumn> Columns, IReadOnly
     /// Returns the column with the given name, ignoring differences in spelling, or null if there is no such column.
     /// </summary>
     public StudyColumn? Find(string name) => NameIndex.Find(Columns, column => column.Name, name);
-
-    internal bool Uses(Capability capability) => Edition.Has(capability);
-
-    internal Study With(Capability capability, bool isUsed = true) => this with { Edition = Edition.With(capability, isUsed) };
-
-    internal Study WithRecipe(PrivateRecipe recipe) => this with { Edition = Edition with { Recipe = recipe } };
 
     internal Study AddFindings(Finding[] more) => more is [] ? this : this with { Findings = [.. Findings ?? [], .. more] };
 
@@ -232,11 +223,6 @@ public sealed record StudyColumn(string Name, IReadOnlyList<string>? Levels = nu
     /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool HoldsNumbers { get; init; }
-
-    /// <summary>Returns the column as a run without <see cref="Capability.OriginForecasts"/> reads it.</summary>
-    internal StudyColumn DropCalendar() => Calendar is null
-        ? this
-        : this with { Calendar = null, IsLocalTime = false, IsDate = !HoldsNumbers, HoldsNumbers = false };
 
     /// <summary>
     /// Returns this column after checking that it is suitable for grouping rows. A column with many distinct numbers is

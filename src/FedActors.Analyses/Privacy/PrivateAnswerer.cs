@@ -23,7 +23,7 @@ internal sealed class PrivateAnswerer(
 
     public int LastStride { get; private set; } = 1;
 
-    private bool IsElastic => agreed.Edition.Recipe == PrivateRecipe.Elastic;
+    private bool IsElastic => agreed.Recipe == PrivateRecipe.Elastic;
 
     public long[] Answer(ReadOnlyMemory<byte> query, CancellationToken cancellation)
     {

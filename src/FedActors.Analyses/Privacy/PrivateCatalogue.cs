@@ -14,7 +14,7 @@ internal static class PrivateCatalogue
     public static PrivateAnalysis Create(AnalysisSpec analysis, MethodCatalogue methods, Study study, PersonPrivacy privacy)
     {
         var settings = new AnalysisSettings(analysis.Settings);
-        bool testsAtEnd = privacy.Numbers is not null || study.Edition.Recipe == PrivateRecipe.Elastic;
+        bool testsAtEnd = privacy.Numbers is not null || study.Recipe == PrivateRecipe.Elastic;
         return analysis.Kind switch
         {
             StudyPlan.CountKind => new NoisyCount().ToAnalysis(),

@@ -15,7 +15,7 @@ internal sealed class PrivateSource(PrivateStudy run, Study study) : IStudySourc
     {
         var first = new PrivateState(1, [])
         {
-            Survey = run.Survey?.Start(study.Edition.Recipe), Roster = PrivateRoster.Start(study),
+            Survey = run.Survey?.Start(study.Recipe), Roster = PrivateRoster.Start(study),
         };
         return Write(first.Survey is null ? Begin(first) : first);
     }
@@ -206,7 +206,7 @@ internal sealed class PrivateSource(PrivateStudy run, Study study) : IStudySourc
         int colluders = now.Roster is null ? study.Privacy!.Colluders : PersonPrivacy.AllSites;
         return new(run.Subject, ListSites(now).Sites, study.IsMasked, colluders, now.Round, [])
         {
-            Recipe = study.Edition.Recipe, Core = study.Core, Cohort = now.Roster?.ListSeats(place),
+            Recipe = study.Recipe, Core = study.Core, Cohort = now.Roster?.ListSeats(place),
         };
     }
 

@@ -85,7 +85,7 @@ internal sealed class PrivateStudy
     /// <param name="colluders">The highest number that a site demands.</param>
     public Study For(IReadOnlyList<string> sites, bool isMasked, int colluders) => new(Columns, sites)
     {
-        IsMasked = isMasked, Seed = Privacy.Seed, Label = Label, Edition = Edition.Unmarked with { Recipe = Recipe },
+        IsMasked = isMasked, Seed = Privacy.Seed, Label = Label, Recipe = Recipe,
         Privacy = StateGuarantee(sites.Count, isMasked, colluders),
     };
 
@@ -155,7 +155,7 @@ internal sealed class PrivateStudy
     public string QuestionOf(Study study) =>
         new PrivateQuery(Subject, study.Sites, study.IsMasked, study.Privacy!.Colluders, 0, [])
         {
-            Recipe = study.Edition.Recipe, Core = study.Core,
+            Recipe = study.Recipe, Core = study.Core,
         }.Question();
 
     public PrivateAnalysis[] Create(Study study) =>

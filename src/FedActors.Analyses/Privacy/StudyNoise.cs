@@ -36,7 +36,7 @@ internal sealed class StudyNoise(Study study, int analyses, double left = 1)
         (double norm, double share, AskedPeople people) = layout.Sensitivity
             ?? throw new AnalysisException("a query declares no sensitivity. Call WithSensitivity on the layout of every query.");
         share *= left;
-        int honest = study.Edition.Recipe == PrivateRecipe.Elastic ? 1 : study.Sites.Count - _privacy.Colluders;
+        int honest = study.Recipe == PrivateRecipe.Elastic ? 1 : study.Sites.Count - _privacy.Colluders;
         int length = layout.Fields.Sum(field => field.Length);
         double own = Margin * _multiplier * _privacy.SitesPerPerson / Math.Sqrt(share / analyses * honest);
 

@@ -365,7 +365,7 @@ internal sealed class NoisyBoosting : NoisyFit<BoostingState, BoostingQuery>, IF
 
     private ReviewState? PlanReview(float[] margins, double rows, double signal)
     {
-        if (_problem.Study.Edition.Recipe == PrivateRecipe.First)
+        if (_problem.Study.Recipe == PrivateRecipe.First)
         {
             return null;
         }

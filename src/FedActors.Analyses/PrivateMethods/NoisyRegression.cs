@@ -250,7 +250,7 @@ internal sealed class NoisyRegression : NoisyComputation<RegressionState, Regres
         double signal = MeasureSignal(rows, sums);
         var query = new RegressionQuery(1, [0, .. means[..^1]], [1, .. variances[..^1].Select(Math.Sqrt)], start)
         {
-            Reserved = IsLogistic || _study.Edition.Recipe == PrivateRecipe.First ? 0 : ClampedLabels.ChooseShare(signal),
+            Reserved = IsLogistic || _study.Recipe == PrivateRecipe.First ? 0 : ClampedLabels.ChooseShare(signal),
         };
         return new(query, rows, variances[^1], null);
     }

@@ -36,6 +36,7 @@ internal enum TreeStop
     [JsonStringEnumMemberName("one-class")]
     OneClass,
 
+    /// <summary>Only stored results have this; see <see cref="Study.LacksTrial"/>.</summary>
     [JsonStringEnumMemberName("older-node")]
-    OlderNode,
+    NoTrial,
 }

@@ -59,7 +59,7 @@ internal sealed class HeldOutScoring(PredictionTarget target, Study study, Func<
     /// <summary>Whether the rows are those of folds. No site announces their groups, so the scoring looks for them.</summary>
     public bool IsOfFolds { get; init; }
 
-    private bool CountsUnits => (IsOfFolds || study.Uses(Capability.UnitCounts)) && target.Kind != PredictionKind.Risk;
+    private bool CountsUnits => (IsOfFolds || study.CountsUnits) && target.Kind != PredictionKind.Risk;
 
     private int PresentCount => study.Cohort?.Count ?? study.Sites.Count;
 

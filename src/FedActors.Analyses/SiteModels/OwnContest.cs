@@ -123,8 +123,7 @@ internal sealed class OwnContest(ModelRows rows, RowSplit split, bool growsTrees
                 _ => LabelKind.Number,
             },
         };
-        Study study = new Study(columns, Sites: [""]).With(Capability.SharedHoldOut).With(Capability.ProtectedEdges)
-            .With(Capability.StaggeredTrees).With(Capability.CheapContest);
+        var study = new Study(columns, Sites: [""]) { SharesHoldOut = true, ProtectsEdges = true, IsCheapContest = true };
         return new ContestProblem(options, study);
     }
 

@@ -48,11 +48,11 @@ internal sealed record OwnRows(string Site, SiteRows Source, long[] Lines, Side[
         return new(site, source, lines, [.. sides]) { HoldsOutLatest = source.TimeColumn is not null };
     }
 
-    /// <summary>Without <see cref="Capability.SharedHoldOut"/>, fitters draw test rows from the agreed columns.</summary>
+    /// <summary>Without <see cref="Study.SharesHoldOut"/>, fitters draw test rows from the agreed columns.</summary>
     /// <param name="table">The table of <see cref="FromStudy"/>.</param>
     public OwnRows FollowSplit(StudyTable table, Study study)
     {
-        if (table.Sides is null || study.Label is null || study.Uses(Capability.SharedHoldOut))
+        if (table.Sides is null || study.Label is null || study.SharesHoldOut)
         {
             return this;
         }

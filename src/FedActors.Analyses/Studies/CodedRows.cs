@@ -117,7 +117,7 @@ internal sealed class CodedRows
                 $"the query uses the column \"{column.Name}\", which is not in the run's description");
 
     private static ValueColumn ChooseClock(ValueColumn own, Study study) =>
-        own.HasStatedZone && !study.Uses(Capability.LocalCalendar) ? own with { LocalTimes = null } : own;
+        own.HasStatedZone && !study.UsesLocalCalendar ? own with { LocalTimes = null } : own;
 
     private static NumberColumn Code(ValueColumn own, StudyColumn agreed, int[] complete, out bool isUnlisted)
     {

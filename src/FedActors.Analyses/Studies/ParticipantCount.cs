@@ -5,8 +5,7 @@ namespace FedActors.Analyses.Studies;
 /// and the seed node applies the disclosure threshold. Each site checks its own per-site counts.
 /// </summary>
 /// <remarks>
-/// If a site needs the total to choose its rows, the round is repeated with that total until no site holds back more rows. Nodes
-/// of earlier releases answer each repetition as they answered the first.
+/// If a site needs the total to choose its rows, the round is repeated with that total until no site holds back more rows.
 /// </remarks>
 internal static class ParticipantCount
 {
@@ -14,13 +13,8 @@ internal static class ParticipantCount
     // the other sites in the same region have added their counts.
     private const long Withheld = -(1L << 40);
 
-    // Under masks no site withholds its incomplete rows, so this field is free to carry the request for the total, as -1. A new
-    // field would change the layout for earlier releases, whose seed nodes ignore a negative value.
+    // Under masks no site withholds its incomplete rows, so this field is free to carry the request for the total, as -1.
     private const string NeedsTotalField = "incomplete withheld";
-
-    // A site that has left out the rows of an unlisted class counts in this unit. A node of an earlier release keeps those rows
-    // and counts 1, and could not answer further queries.
-    private const long LeftOut = 1L << 32;
 
     // The field "holds back" has the bound on a site's rows plus this value. Stored counts can have this value alone.
     private const long HoldsUnknown = 1;
@@ -60,7 +54,7 @@ internal static class ParticipantCount
         foreach ((int i, long? missing) in shown.Index())
         {
             (sum.Integers("missing")[i], sum.Integers("missing withheld")[i]) = (missing ?? 0, missing is null ? 1 : 0);
-            sum.Integers("unlisted")[i] = rows.IsUnlisted[i] ? ChooseUnit(study, study.Columns[i]) : 0;
+            sum.Integers("unlisted")[i] = rows.IsUnlisted[i] ? 1 : 0;
         }
 
         sum.Integers(NeedsTotalField)[0] -= needsTotal && data.IsMasked ? 1 : 0;
@@ -118,8 +112,6 @@ internal static class ParticipantCount
     public static bool IsTooSmall(Study study, SumReader total) =>
         (total.ReadPeople(study) ?? total.Integers("analysed"))[0] < study.CellMin;
 
-    private static long ChooseUnit(Study study, StudyColumn column) => column.Name == study.Label ? LeftOut : 1;
-
     /// <summary>A site may withhold its count because it is close to an earlier one. The others' counts would restore it.</summary>
     private static Participants Hide(Participants counts)
     {
@@ -148,9 +140,7 @@ internal static class ParticipantCount
         long[] Add(string name, int length = 1) => RowTally.Add(tallies, name, length);
         long analysed = Add("analysed")[0];
         ILookup<bool, StudyColumn> unlisted = study.Columns.Zip(Add("unlisted", columns)).Where(each => each.Second > 0)
-            .ToLookup(
-                each => CodedRows.ToleratesUnlisted(study, each.First) && each.Second % ChooseUnit(study, each.First) == 0,
-                each => each.First);
+            .ToLookup(each => CodedRows.ToleratesUnlisted(study, each.First), each => each.First);
         long?[] Totals(string name, int length = 1) =>
             [.. Add(name, length).Zip(Add($"{name} withheld", length), (count, held) => held > 0 ? (long?)null : count)];
         long?[] BySite(string name) => [.. Add($"{name} by site", sites).Select(count => count < 0 ? (long?)null : count)];

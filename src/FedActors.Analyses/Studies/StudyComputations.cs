@@ -26,7 +26,7 @@ internal static class StudyComputations
             : analysis.With("test-share", $"{CsvOptions.TestShareDefault}");
         IAnalysisMethod method = StudyNeeds.MethodOf(analysis, methods);
         study = CountsRowsOnly(method) ? study with { CellMin = study.RowsMin, RowsPerPerson = 0 } : study;
-        return study.Uses(Capability.Refit) && plan.RefitsLatest()
+        return study.RefitsLatest && plan.RefitsLatest()
             ? Refitting.Create(method, analysis, study)
             : Validated.Wrap(method, analysis, study, plan.Validation);
     }

@@ -11,37 +11,21 @@ internal sealed record StudyState(int Rounds, Participants? Participants, IReadO
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public byte[][]? Pages { get; init; }
 
-    /// <summary>The edition with which the run began. A resumed run must change neither its test rows nor its queries.</summary>
-    [JsonIgnore]
-    public Edition Edition { get; init; }
+    /// <inheritdoc cref="Study.SharesHoldOut"/>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool SharesHoldOut { get; init; }
 
-    [Obsolete(EditionJson.OnlyForJson), JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
-    public bool SharesHoldOut
-    {
-        get => Edition.Has(Capability.SharedHoldOut);
-        init => Edition = Edition.With(Capability.SharedHoldOut, value);
-    }
+    /// <inheritdoc cref="Study.StaggersTrees"/>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool StaggersTrees { get; init; }
 
-    [Obsolete(EditionJson.OnlyForJson), JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
-    public bool StaggersTrees
-    {
-        get => Edition.Has(Capability.StaggeredTrees);
-        init => Edition = Edition.With(Capability.StaggeredTrees, value);
-    }
+    /// <inheritdoc cref="Study.ForecastsFromOrigin"/>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool ForecastsFromOrigin { get; init; }
 
-    [Obsolete(EditionJson.OnlyForJson), JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
-    public bool ForecastsFromOrigin
-    {
-        get => Edition.Has(Capability.OriginForecasts);
-        init => Edition = Edition.With(Capability.OriginForecasts, value);
-    }
-
-    [Obsolete(EditionJson.OnlyForJson), JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
-    public IReadOnlyList<string>? Capabilities
-    {
-        get => EditionJson.WriteNames(EditionJson.Listed.Where(Edition.Has));
-        init => Edition = EditionJson.ReadNames(Edition, value);
-    }
+    /// <inheritdoc cref="Study.Capabilities"/>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<string>? Capabilities { get; init; }
 
     /// <summary>Whether the run began with <see cref="Study.AuthorsFit"/>.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
@@ -74,6 +58,20 @@ internal sealed record StudyState(int Rounds, Participants? Participants, IReadO
     /// <summary>The totals of the run's expressions; null if the study needs none.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public ScreeningTotals? Screening { get; init; }
+
+    /// <summary>Records how the run begins. A resumed run must change neither its test rows nor its queries.</summary>
+    public StudyState RecordChoices(Study study) => this with
+    {
+        SharesHoldOut = study.SharesHoldOut, StaggersTrees = study.StaggersTrees,
+        ForecastsFromOrigin = study.ForecastsFromOrigin, Capabilities = study.Capabilities,
+    };
+
+    /// <summary>Returns the study with the choices and stamps with which its run began.</summary>
+    public Study RestoreChoices(Study study) => study with
+    {
+        SharesHoldOut = SharesHoldOut, StaggersTrees = StaggersTrees,
+        ForecastsFromOrigin = ForecastsFromOrigin, Capabilities = Capabilities,
+    };
 }
 
 /// <summary>The query that a round sends to the sites.</summary>

@@ -18,7 +18,7 @@ internal sealed class StudyRevisions(Study first, PageStore pages, Func<Study, C
     public StudyRevision Find(StudyState state)
     {
         (string? grown, StudyRevision known) = _last;
-        bool isSame = grown == state.Grown && known.Study.Edition == EditionJson.Resume(known.Study.Edition, state.Edition)
+        bool isSame = grown == state.Grown && known.Study == state.RestoreChoices(known.Study)
             && known.Study.Restarts == (state.Attendance?.Restarts ?? 0)
             && (state.Attendance?.Cohort ?? []).SequenceEqual(known.Study.Cohort ?? [])
             && (state.HasAuthorsFit || known.Study.AuthorsFit is null)
@@ -30,15 +30,11 @@ internal sealed class StudyRevisions(Study first, PageStore pages, Func<Study, C
     public StudyRevision Renew(StudyState state)
     {
         Study study = Load(state);
-        Edition edition = EditionJson.Resume(study.Edition, state.Edition);
         Finding[] findings =
             [.. (state.ScarceClasses ?? []).Select(name => new Finding.ScarceClass(study.Label!, name, study.Fit.PeopleMin))];
-        study = study.AddFindings(findings) with
+        study = state.RestoreChoices(study).AddFindings(findings) with
         {
-            Edition = edition,
-            Columns = edition.Has(Capability.OriginForecasts)
-                ? study.Columns : [.. study.Columns.Select(column => column.DropCalendar())],
-            Split = edition.Has(Capability.SharedHoldOut) == study.Uses(Capability.SharedHoldOut) ? study.Split : null,
+            Split = state.SharesHoldOut == study.SharesHoldOut ? study.Split : null,
             ScarceClasses = state.ScarceClasses,
             Restarts = state.Attendance?.Restarts ?? 0,
             Cohort = state.Attendance?.Cohort,

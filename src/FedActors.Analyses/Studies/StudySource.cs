@@ -33,11 +33,15 @@ internal sealed class StudySource : IStudySource
         _screening = new(study.Derived, StudyNeeds.Of(plan, methods).Expressions);
     }
 
-    public byte[] Start() => Write(new StudyState(0, null, [])
+    public byte[] Start()
     {
-        Screening = _screening.Start(_study), Edition = _study.Edition, Attendance = StudyAttendance.Start(_study),
-        HasAuthorsFit = _study.AuthorsFit is not null,
-    });
+        RetiredAlgorithms.RequireNone(_plan, _study);
+        return Write(new StudyState(0, null, []).RecordChoices(_study) with
+        {
+            Screening = _screening.Start(_study), Attendance = StudyAttendance.Start(_study),
+            HasAuthorsFit = _study.AuthorsFit is not null,
+        });
+    }
 
     public Query? Ask(ReadOnlyMemory<byte> state) => StepOf(state).Query;
 
@@ -104,8 +108,8 @@ internal sealed class StudySource : IStudySource
 
     public (byte[] State, bool MayLag) Restore(byte[] checkpoint)
     {
-        StudyState state = Read(checkpoint);
-        Array.ForEach(state.Pages ?? [], page => _pages.Put(page));
+        StudyState state = Load(checkpoint);
+        RetiredAlgorithms.RequireNone(_plan, state.RestoreChoices(_study));
         return state.Pages is null ? (checkpoint, _plan.TrainsModel) : (Write(state with { Pages = null }), true);
     }
 
@@ -124,7 +128,7 @@ internal sealed class StudySource : IStudySource
 
     public byte[]? FinishEarly(byte[] checkpoint)
     {
-        StudyState last = Read(Restore(checkpoint).State);
+        StudyState last = Load(checkpoint);
         last = last with { Participants = ParticipantCount.Recall(_revisions.Find(last).Study, last) };
         AnalysisResult[] results = last.Participants is null || last.Analyses.Count == 0 ? []
             : [.. Each(i => _revisions.Find(last).Computations[i].FinishEarly(last.Analyses[i])).OfType<AnalysisResult>()];
@@ -133,6 +137,14 @@ internal sealed class StudySource : IStudySource
 
     /// <summary>Returns the pages of a checkpoint, which include the study's binary inputs.</summary>
     public static byte[][] PagesOf(byte[] checkpoint) => Read(checkpoint).Pages ?? [];
+
+    /// <summary>Reads a checkpoint, and puts its pages into the store.</summary>
+    private StudyState Load(byte[] checkpoint)
+    {
+        StudyState state = Read(checkpoint);
+        Array.ForEach(state.Pages ?? [], page => _pages.Put(page));
+        return state;
+    }
 
     private byte[] ResultOf(StudyState last, AnalysisResult[] unnamed)
     {

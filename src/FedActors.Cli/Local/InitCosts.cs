@@ -45,7 +45,7 @@ internal static class InitCosts
             throw new MalformedInputException($"run {run.Name}", excess);
         }
 
-        RunCost cost = options.Estimate(costs.Size).Estimate(largest).Repeat(study.Uses(Capability.Refit) ? Refitting.Fits : 1);
+        RunCost cost = options.Estimate(costs.Size).Estimate(largest).Repeat(study.RefitsLatest ? Refitting.Fits : 1);
         string? obstacle = options.Candidates.Contains(AutoOptions.Trees) ? costs.FindTreeObstacle(costs.Size.Features) : null;
         string costsSentence = $"In this run, {cost.Describe("the largest node")}.";
         return [costsSentence, .. obstacle is null ? [] : (string[])[$"Trees will be left out, because {obstacle}."]];

@@ -37,7 +37,8 @@ internal partial record Finding
         }
     }
 
-    /// <param name="Sites">The sites with earlier nodes; empty if the run repeats the answers to an earlier release.</param>
+    /// <summary>The run repeats the answers that its sites have paid for under an earlier release.</summary>
+    /// <param name="Sites">Empty, except in a stored result of a run with older nodes.</param>
     public sealed record EarlierRecipe(IReadOnlyList<string> Sites) : Note
     {
         public override string Describe()

@@ -25,11 +25,9 @@ internal partial record Finding
         private protected override bool IsAnswered(IReadOnlyList<Confirmation> given) => false;
     }
 
-    /// <summary>Nodes of an earlier release keep the run from the shared hold-out, although its tables need it.</summary>
+    /// <summary>Only stored results have this: older nodes kept the run from the shared hold-out that it needed.</summary>
     public sealed record EarlierSplit(IReadOnlyList<string> Sites) : Note
     {
-        public static Finding[] Find(IReadOnlyList<string> sites) => sites is [] ? [] : [new EarlierSplit(sites)];
-
         public override string Describe() =>
             $"the test rows are chosen as in an earlier release, which runs at {string.Join(", ", Sites)}. With groups or many "
             + "identical rows, that can harm the model, its scores and later scores. Upgrade all nodes, and train again.";

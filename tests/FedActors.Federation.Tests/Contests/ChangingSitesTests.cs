@@ -181,13 +181,11 @@ public sealed class ChangingSitesTests
         Assert.Contains("must be in every sum", error.Message);
     }
 
-    [Theory]
-    [InlineData(true)]
-    [InlineData(false)]
-    public void Every_round_has_a_partial_model_whose_loss_is_the_lowest_so_far(bool staggersTrees)
+    [Fact]
+    public void Every_round_has_a_partial_model_whose_loss_is_the_lowest_so_far()
     {
         List<ContestTrial.Trained?> all = [];
-        new ContestTrial(Number, AtSites(Products)) { StaggersTrees = staggersTrees, Interrupted = all.Add }.Run();
+        new ContestTrial(Number, AtSites(Products)) { Interrupted = all.Add }.Run();
 
         Assert.All(all.SkipWhile(each => each is null), partial =>
         {

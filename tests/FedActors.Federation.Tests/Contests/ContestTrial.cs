@@ -35,25 +35,20 @@ internal sealed record ContestTrial(string Settings, params string[] Tables)
 
     public bool ProtectsEdges { get; init; } = true;
 
-    public bool StaggersTrees { get; init; } = true;
-
-    /// <summary>Whether a node lacks <see cref="Capability.CheapContest"/>.</summary>
+    /// <summary>Whether the study lacks <see cref="Study.IsCheapContest"/>, as a forecast does.</summary>
     public bool LacksCheapContest { get; init; }
 
-    /// <summary>Whether a node lacks <see cref="Capability.ShortTables"/>.</summary>
+    /// <summary>Whether it lacks <see cref="Study.AllowsShortTables"/>, as a site's own contest does.</summary>
     public bool LacksShortTables { get; init; }
 
-    /// <summary>Whether a node lacks <see cref="Capability.Refit"/>.</summary>
+    /// <summary>Whether it lacks <see cref="Study.RefitsLatest"/>.</summary>
     public bool LacksRefit { get; init; }
 
-    /// <summary>Whether a node of release 0.6.0 takes part in a forecast.</summary>
-    public bool HasOlderNode { get; init; }
-
-    /// <summary>Whether a node of release 0.7.0 does.</summary>
+    /// <summary>Whether it lacks <see cref="Study.UsesLocalCalendar"/>, as a stored study of release 0.7.0 does.</summary>
     public bool LacksLocalCalendar { get; init; }
 
-    /// <summary>Whether a node of release 0.8.0 does.</summary>
-    public bool LacksBounds { get; init; }
+    /// <summary>Receives a new leader and the checkpoint at <see cref="EndsAt"/>, and returns the one to end with.</summary>
+    public Func<StudySource, byte[], byte[]>? Stored { get; init; }
 
     public string? Group { get; init; }
 
@@ -99,15 +94,13 @@ internal sealed record ContestTrial(string Settings, params string[] Tables)
         Study Merge(IEnumerable<string> sites) => StudyMerge.Run(
             plan, needs, [.. sites.Select(site => (site, StudyDescription.Of(tables[Array.IndexOf(names, site)], CellMin)))]);
         Study agreed = Merge(names.Take(Founders));
-        Study study = agreed.With(Capability.CheapContest, agreed.Uses(Capability.CheapContest) && !LacksCheapContest)
-            .With(Capability.ShortTables, agreed.Uses(Capability.ShortTables) && !LacksShortTables)
-            .With(Capability.Refit, agreed.Uses(Capability.Refit) && !LacksRefit)
-            .With(Capability.ProtectedEdges, ProtectsEdges)
-            .With(Capability.StaggeredTrees, StaggersTrees)
-            .With(Capability.LocalCalendar, plan.Forecasts && !HasOlderNode && !LacksLocalCalendar)
-            .With(Capability.BoundedCorrections, plan.Forecasts && !(HasOlderNode || LacksLocalCalendar || LacksBounds))
-            .With(Capability.OriginForecasts, plan.Forecasts && !HasOlderNode) with
+        Study study = agreed with
         {
+            IsCheapContest = agreed.IsCheapContest && !LacksCheapContest,
+            AllowsShortTables = agreed.AllowsShortTables && !LacksShortTables,
+            RefitsLatest = agreed.RefitsLatest && !LacksRefit,
+            UsesLocalCalendar = agreed.UsesLocalCalendar && !LacksLocalCalendar,
+            ProtectsEdges = ProtectsEdges,
             IsMasked = IsMasked, Core = Attends is null ? null : Core, Foresee = Foreseen,
             Widen = (known, site) => AppendLevels(known, Merge([.. known.Sites, site])),
         };
@@ -133,7 +126,8 @@ internal sealed record ContestTrial(string Settings, params string[] Tables)
 
             if (EndsAt is not null && query.Purpose!.Contains(EndsAt, StringComparison.Ordinal))
             {
-                return new Trained(source.FinishEarly(source.Checkpoint(state))!);
+                (byte[] last, source) = (source.Checkpoint(state), new StudySource(plan, methods, study));
+                return new Trained(source.FinishEarly(Stored?.Invoke(source, last) ?? last)!);
             }
 
             Interrupted?.Invoke(source.FinishEarly(state) is { } partial ? new Trained(partial) : null);

@@ -29,10 +29,6 @@ public sealed class ExtremeValueTests
         Assert.Null(trained.Study.Study.Findings);
     }
 
-    [Fact]
-    public void Knots_hide_the_child_also_if_a_node_cannot_count_people() => Assert.InRange(
-        (Plant(Linear, visits: 8) with { ProtectsEdges = false }).Run().Model.Plan.Features[0].Knots![0], 35, 50);
-
     [Theory]
     [InlineData(true)]
     [InlineData(false)]

@@ -28,15 +28,6 @@ public sealed class ForecastBaselineTests
     }
 
     [Fact]
-    public void With_a_node_of_an_earlier_release_the_correction_has_no_bound()
-    {
-        ContestTrial.Trained trained = (Wards with { LacksBounds = true }).Run();
-
-        Assert.False(trained.Model.Plan.BoundsCorrections);
-        Assert.InRange(ForecastAfter(trained, 500), 400, 1000);
-    }
-
-    [Fact]
     public void No_bounded_correction_exceeds_ten_likely_errors()
     {
         var row = new SimpleForecast(Smoothed: 100, LastValue: 0, LastSeason: 0, Error: 2, Unit: 2);

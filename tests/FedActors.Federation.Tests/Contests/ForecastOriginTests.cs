@@ -144,16 +144,6 @@ public sealed class ForecastOriginTests
     }
 
     [Fact]
-    public void With_an_older_node_every_step_is_a_horizon_old()
-    {
-        ContestTrial.Trained trained = (Stocks with { HasOlderNode = true }).Run();
-        double Tomorrow(double today) => trained.Predict(ToDays([.. Walk(site: 9, 100), today]))[^12].Scores[0];
-
-        Assert.True(trained.Model.Plan.HasLevel);
-        Assert.Equal(Tomorrow(900), Tomorrow(1100));
-    }
-
-    [Fact]
     public void Training_reads_the_label_at_each_rows_origin_and_none_after_it()
     {
         (FeaturePlan plan, Random random) = (OfStocks.Value.Model.Plan, new Random(1));

@@ -160,12 +160,10 @@ public sealed class ForecastTests
         (Roads with { Settings = $"{Roads.Settings}, model.horizon = 50d" }).Run().Result.Warnings!,
         warning => warning.Contains("too short to test", StringComparison.Ordinal));
 
-    [Theory]
-    [InlineData("model.horizon = 7", "needs a unit", false)]
-    [InlineData("model.horizon = 50d", "the series are too short", true)]
-    public void A_horizon_that_does_not_fit_is_explained(string horizon, string message, bool hasOlderNode) =>
-        Assert.Contains(message, Assert.Throws<AnalysisFailedException>(
-            (Roads with { Settings = $"{Series}, {horizon}", HasOlderNode = hasOlderNode }).Run).Message);
+    [Fact]
+    public void A_horizon_that_does_not_fit_is_explained() => Assert.Contains(
+        "needs a unit",
+        Assert.Throws<AnalysisFailedException>((Roads with { Settings = $"{Series}, model.horizon = 7" }).Run).Message);
 
     /// <summary>Changes everything that is unknown at a row's origin, and requires the row's features to stay the same.</summary>
     [Theory]

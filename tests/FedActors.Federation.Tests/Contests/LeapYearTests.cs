@@ -11,7 +11,7 @@ public sealed class LeapYearTests
     [InlineData(52, false, "2026-W52 2027-W52")]
     [InlineData(1, false, "2027-W01 2028-W01")]
     [InlineData(51, true, "2026-W51 2027-W50")]
-    public void A_peak_keeps_its_week_after_week_53_unless_an_older_node_takes_part(int peak, bool hasOlderNode, string expected)
+    public void A_peak_keeps_its_week_after_week_53_except_in_a_study_of_release_0_7(int peak, bool isOld, string expected)
     {
         var random = new Random(1);
         string table = ContestTrial.Table("time,y", Enumerable.Range(0, 300)
@@ -20,11 +20,11 @@ public sealed class LeapYearTests
             .Select(time => $"{time.Year}-W{time.Week:00},{(time.Week == peak ? 200 : 100) + random.Next(6)}"));
         const string Settings = "data { regression = true, time-column = time }, model { horizon = 70w, candidates = [linear] }";
 
-        var model = new ContestTrial(Settings, table) { IsMasked = false, CellMin = 1, LacksLocalCalendar = hasOlderNode }.Run();
+        var model = new ContestTrial(Settings, table) { IsMasked = false, CellMin = 1, LacksLocalCalendar = isOld }.Run();
 
         Assert.Equal(
             expected.Split(' '), model.Predict(table)[300..].Where(row => row.Scores[0] > 130).Select(row => row.Kept[0]));
-        Assert.Equal(!hasOlderNode, model.Model.Plan.DependsOnLeapYears);
+        Assert.Equal(!isOld, model.Model.Plan.DependsOnLeapYears);
     }
 
     [Fact]

@@ -47,14 +47,14 @@ public sealed class ParquetZoneTests : IDisposable
     }
 
     [Fact]
-    public void A_run_with_an_older_node_and_its_model_ignore_the_zone()
+    public void A_study_of_release_0_7_and_its_model_ignore_the_zone()
     {
         (string zoned, string plain) =
             (Write("+08:00", Hours, time => time.Hour == 8), Write("UTC", Hours, time => time.Hour == 8));
 
         Assert.Equal(
-            Train("24h", plain, hasOlderNode: true).Predict(plain).Select(row => (row.Kept[0], row.Scores.Sum())),
-            Train("24h", zoned, hasOlderNode: true).Predict(zoned).Select(row => (row.Kept[0], row.Scores.Sum())));
+            Train("24h", plain, isOld: true).Predict(plain).Select(row => (row.Kept[0], row.Scores.Sum())),
+            Train("24h", zoned, isOld: true).Predict(zoned).Select(row => (row.Kept[0], row.Scores.Sum())));
         Assert.EndsWith("T16:00:00+08:00", Train("24h", zoned).Predict(zoned)[^24..].MaxBy(row => row.Scores[0])!.Kept[0]);
     }
 
@@ -63,11 +63,11 @@ public sealed class ParquetZoneTests : IDisposable
         "Mars/Olympus",
         Assert.Throws<DataRequestException>(() => Train("24h", Write("Mars/Olympus", Hours, _ => false))).Message);
 
-    private static ContestTrial.Trained Train(string horizon, string file, bool hasOlderNode = false) =>
+    private static ContestTrial.Trained Train(string horizon, string file, bool isOld = false) =>
         new ContestTrial(
             $"data {{ regression = true, time-column = t }}, model {{ horizon = {horizon}, candidates = [linear] }}", file)
         {
-            IsMasked = false, CellMin = 1, LacksLocalCalendar = hasOlderNode,
+            IsMasked = false, CellMin = 1, LacksLocalCalendar = isOld,
         }.Run();
 
     /// <summary>Writes the instants that London's clocks show as these times, and states a zone as pandas does.</summary>

@@ -15,7 +15,7 @@ public sealed class ShortTableTests
     private static readonly Lazy<(ContestTrial.Trained Trained, long Values)> Usual = new(() => Measure(Short));
 
     [Fact]
-    public void A_short_table_sends_a_quarter_of_what_it_does_with_an_older_node_for_as_good_a_model()
+    public void A_short_table_sends_a_quarter_of_what_the_usual_rules_need_for_as_good_a_model()
     {
         (ContestTrial.Trained earlier, long earlierValues) = Measure(Short with { LacksShortTables = true });
 

@@ -36,7 +36,7 @@ public sealed class TreeBlendTests
 
     [Theory]
     [InlineData(false), InlineData(true)]
-    public void The_average_leans_to_the_better_kind_unless_a_node_is_older(bool hasOlderNode)
+    public void The_average_leans_to_the_better_kind_only_in_a_cheap_contest(bool isPlain)
     {
         // Twelve slopes suit the linear model, and a step suits the trees on top of it.
         static string Draw(int seed)
@@ -54,11 +54,11 @@ public sealed class TreeBlendTests
         void Observe(JsonElement query) => asksBlends |= query.GetRawText().Contains("\"Blends\"", StringComparison.Ordinal);
 
         ContestResult contest =
-            new ContestTrial("data.regression = true", AtSites(Draw)) { LacksCheapContest = hasOlderNode, Asked = Observe }
+            new ContestTrial("data.regression = true", AtSites(Draw)) { LacksCheapContest = isPlain, Asked = Observe }
                 .Run().Contest;
 
         Candidate average = contest.Candidates.Single(each => each.Kind == CandidateKind.Average);
-        Assert.Equal(hasOlderNode ? null : 0.25, average.TreesWeight);
-        Assert.Equal(!hasOlderNode, asksBlends);
+        Assert.Equal(isPlain ? null : 0.25, average.TreesWeight);
+        Assert.Equal(!isPlain, asksBlends);
     }
 }

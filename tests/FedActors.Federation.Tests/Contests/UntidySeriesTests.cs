@@ -90,16 +90,6 @@ public sealed class UntidySeriesTests
         Assert.Equal(Forecast(Clean.Value, Sales), answers[^12..].Select(row => row.Scores[0]));
     }
 
-    [Fact]
-    public void An_older_node_is_named_as_the_reason_why_numbers_are_no_months()
-    {
-        string counter = ContestTrial.Table("time,y", Sales.Select((value, month) => $"{month},{value}"));
-
-        var error = Assert.Throws<AnalysisFailedException>((Shops with { Tables = [counter], HasOlderNode = true }).Run);
-
-        Assert.Contains("Upgrade all nodes", error.Message);
-    }
-
     private static double[] Change(double[] values, int at, double value) => [.. values[..at], value, .. values[(at + 1)..]];
 
     private static ContestTrial.Trained TrainWith(double[] further) =>

@@ -39,7 +39,7 @@ public sealed class SiteCheckTests
     {
         StudyTrial older = Prepare(Logistic, Draw(1, reversed: 2), OwnScores);
 
-        Assert.Null(older.Run(older.Study.With(Capability.OutcomeCheck, isUsed: false)).Analyses[0].Findings);
+        Assert.Null(older.Run(older.Study with { ChecksOutcomes = false }).Analyses[0].Findings);
         Assert.Null(Prepare(Logistic, Draw(1, reversed: 2), SitePermissions.FiguresBySite).Run().Analyses[0].Findings);
     }
 

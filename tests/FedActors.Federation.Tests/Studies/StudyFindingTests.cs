@@ -67,7 +67,7 @@ public sealed class StudyFindingTests
     {
         StudyTrial older = Prepare(Cox, 1, Fault.ReversedAtC);
 
-        Assert.Null(older.Run(older.Study.With(Capability.EventCheck, isUsed: false)).Analyses[0].Findings);
+        Assert.Null(older.Run(older.Study with { ChecksEvents = false }).Analyses[0].Findings);
         Assert.Null(Prepare(Cox, 1, Fault.ReversedAtC, SitePermissions.None).Run().Analyses[0].Findings);
     }
 

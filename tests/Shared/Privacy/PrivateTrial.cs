@@ -25,7 +25,7 @@ internal sealed class PrivateTrial(StudyOptions run, int colluders = 0)
     /// <summary>Null for the latest.</summary>
     public PrivateRecipe? Recipe { get; init; }
 
-    public Study Agreed => Study.For(Sites, isMasked: true, colluders).WithRecipe(Recipe ?? Study.Recipe);
+    public Study Agreed => Study.For(Sites, isMasked: true, colluders) with { Recipe = Recipe ?? Study.Recipe };
 
     public static PrivateTrial Regression(bool isLogistic, int colluders = 0) => new($$"""
         analysis { kind = glm, family = {{(isLogistic ? "binomial" : "gaussian")}}, formula = "y ~ a + b + c + d + e" }

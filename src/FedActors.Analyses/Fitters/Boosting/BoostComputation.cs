@@ -27,8 +27,7 @@ internal sealed class BoostComputation(TreeProblem problem, Func<BoostOutcome, A
 
     private readonly TestMetrics _metrics = new(problem);
     private readonly PageStore _pages = problem.Study.Pages ?? new PageStore();
-    private readonly PooledQuantiles _quantiles = new(
-        problem.Study, keepsExtremes: !problem.Study.Uses(Capability.ProtectedEdges))
+    private readonly PooledQuantiles _quantiles = new(problem.Study, keepsExtremes: !problem.Study.ProtectsEdges)
     {
         AllowsSampling = !IsExact(problem),
     };
@@ -194,8 +193,7 @@ internal sealed class BoostComputation(TreeProblem problem, Func<BoostOutcome, A
             .ToDictionary();
 
     /// <summary>Stated settings and existing run files keep the model that grows one tree after another, on all rows.</summary>
-    private static bool IsExact(TreeProblem problem) =>
-        problem is not { Options.IsUntuned: true, Study.Core: not null } || !problem.Study.Uses(Capability.StaggeredTrees);
+    private static bool IsExact(TreeProblem problem) => problem is not { Options.IsUntuned: true, Study.Core: not null };
 
     private static bool IsSearching(BoostState state) => state.Choice is { Stop: null };
 

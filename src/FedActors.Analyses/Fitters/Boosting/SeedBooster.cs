@@ -32,8 +32,7 @@ internal sealed class SeedBooster(
     public static TrainingState Start(string setupKey, TreeProblem problem, LabelCensus labels) => new(setupKey)
     {
         Growth = new TreeGrowth(problem.GrownTrees).Save(), StartsIteration = true, Resends = true,
-        Cohort = problem.Study.Core is not null && problem.Study.Uses(Capability.StaggeredTrees)
-            ? new(labels.Rows, labels.Classes, labels.Rows) : null,
+        Cohort = problem.Study.Core is null ? null : new(labels.Rows, labels.Classes, labels.Rows),
     };
 
     /// <summary>Ends growth between two iterations. The last one is still scored.</summary>
@@ -51,7 +50,7 @@ internal sealed class SeedBooster(
             AsksCensus = asksCensus, IsSampled = setup.IsStaggered, Intercepts = state.Resends ? intercepts : intercepts?[^1..],
         };
 
-        // Nodes of earlier releases know only the first two forms.
+        // A resumed run repeats its stored query, so a single tree keeps the form without lanes.
         query = lanes switch
         {
             [] => query,

@@ -4,7 +4,7 @@ namespace FedActors.Analyses.Fitters.Boosting;
 
 /// <summary>
 /// Gives a fitter its training and validation rows. The test rows are those of <see cref="HoldOut"/>, or the latest ones with
-/// <c>data.time-column</c>. Without <see cref="Capability.SharedHoldOut"/>, they are drawn like a fold, as in earlier releases.
+/// <c>data.time-column</c>. Without <see cref="Study.SharesHoldOut"/>, they are drawn like a fold.
 /// </summary>
 internal sealed class TrainingRows
 {
@@ -18,7 +18,7 @@ internal sealed class TrainingRows
     private TrainingRows(TreeProblem problem, ISiteData data)
     {
         TreeOptions options = problem.Options;
-        Side[]? sides = problem.Study.Uses(Capability.SharedHoldOut) && data.Times is null ? data.Sides : null;
+        Side[]? sides = problem.Study.SharesHoldOut && data.Times is null ? data.Sides : null;
         Training = [.. Enumerable.Range(0, data.Rows).Where(row => sides?[row] != Side.Withheld)];
         SamplingKeys = options.RowShare < 1 ? NumberRepeats(ContentsOf(problem, data)) : null;
         if (options.TestedShare > 0)
@@ -117,11 +117,11 @@ internal sealed class TrainingRows
         && (data.IsMasked || problem.Classes == 0 || data.CellMin == 1
             || people.CountBy(at => data[problem.Label.Name][rows[at]]).All(level => level.Value >= data.CellMin));
 
-    /// <summary>Rows with equal keys stay together. Earlier releases gave identical rows equal keys.</summary>
+    /// <summary>Rows with equal keys stay together. Without the shared hold-out, identical rows have equal keys.</summary>
     private static ulong[] KeysOf(TreeProblem problem, ISiteData data) => data.Cached((nameof(KeysOf), problem.Label.Name), () =>
     {
         ulong[] contents = ContentsOf(problem, data);
-        return problem.Study.Uses(Capability.SharedHoldOut) ? NumberRepeats(contents) : contents;
+        return problem.Study.SharesHoldOut ? NumberRepeats(contents) : contents;
     });
 
     private static ulong[] ContentsOf(TreeProblem problem, ISiteData data) =>

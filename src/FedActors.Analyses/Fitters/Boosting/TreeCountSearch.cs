@@ -15,7 +15,7 @@ internal sealed class TreeCountSearch(TreeProblem problem)
     // A smaller relative fall of the loss is not worth further trees.
     private const double Tolerance = 0.001;
 
-    public bool HasTrial => problem.Options.IsAutomatic && problem.Study.Uses(Capability.TreeTrial);
+    public bool HasTrial => problem.Options.IsAutomatic;
 
     // Smaller steps need longer to show a gain.
     private int Patience => Math.Max(10, (int)Math.Round(1.5 / problem.Options.LearningRate));
@@ -40,7 +40,7 @@ internal sealed class TreeCountSearch(TreeProblem problem)
         long length = 6L * problem.Features.Sum(feature => 1 + (feature.Levels?.Count ?? problem.Options.Bins));
         long trialsMax = Math.Max(1, (problem.Study.AnswerBudget / 2 / length) - 1);
         List<FoldTrial> trials = [];
-        foreach ((int fold, long[] sizes) in (HasTrial ? total.Integers(Sizes) : []).Chunk(3).Index())
+        foreach ((int fold, long[] sizes) in total.Integers(Sizes).Chunk(3).Index())
         {
             (long rows, long people, long sites) = (sizes[0], sizes[1], sizes[2]);
             bool isExposed = people < problem.Study.CellMin
@@ -57,7 +57,7 @@ internal sealed class TreeCountSearch(TreeProblem problem)
 
     /// <summary>Begins the search, or falls back if there is no trial.</summary>
     public TreeChoice Start(LabelCensus labels, FoldTrial[] trials) =>
-        trials is [] ? FallBack(labels, HasTrial ? TreeStop.FewRows : TreeStop.OlderNode)
+        trials is [] ? FallBack(labels, TreeStop.FewRows)
         : new(problem.Options.From is null ? 1 : 0, (long)trials.Average(trial => trial.Rows))
         {
             Trials = trials.Length, Sites = trials.Max(trial => trial.Sites),

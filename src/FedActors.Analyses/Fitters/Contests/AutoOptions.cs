@@ -42,7 +42,7 @@ internal sealed record AutoOptions(string Label, bool IsRegression)
 
     /// <summary>Estimates a run whose nodes are all of this release.</summary>
     public CostEstimate Estimate(ContestSize size) =>
-        Estimate(new CostPlan(size) { IsCheap = Horizon is null, KnowsShortTables = true });
+        Estimate(new CostPlan(size) { IsCheap = Horizon is null, AllowsShortTables = true });
 
     /// <inheritdoc cref="Read(AnalysisSettings)"/>
     public static AutoOptions Read(StudyPlan contest) => Read(new AnalysisSettings(contest.Analyses[0].Settings));

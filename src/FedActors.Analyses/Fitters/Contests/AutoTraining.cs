@@ -94,7 +94,7 @@ internal sealed class AutoTraining(ContestProblem problem)
         }
 
         // The model that a site gets after a refit has no test rows left.
-        if (rows.Basis.Plan.ReadsPast || problem.Study.Uses(Capability.Refit))
+        if (rows.Basis.Plan.ReadsPast || problem.Study.RefitsLatest)
         {
             data.Defer?.Invoke(ContestAlone.Compare(problem, data, rows, predicted));
         }
@@ -148,7 +148,7 @@ internal sealed class AutoTraining(ContestProblem problem)
 
     /// <summary>
     /// The appraisal covers the sites that score on their own. If other sites differ, a subtraction would expose them. With fixed
-    /// sites it follows the scores, as in earlier releases. Otherwise it shares the round after those sites have been counted.
+    /// sites it follows the scores. Otherwise it shares the round after those sites have been counted.
     /// </summary>
     private bool IsAppraisalDue(AutoTrainingState state)
     {

@@ -24,19 +24,12 @@ internal sealed class ClockPlanner(ContestProblem problem, SeriesSurvey survey)
             return null;
         }
 
-        bool hasUnit = forecasts && ForecastSpan.Parse(problem.Options.Horizon!)!.UnitSeconds is not null;
-        if (hasUnit && !time.IsDate && !problem.Study.Uses(Capability.OriginForecasts))
-        {
-            throw new AnalysisException($"\"{time.Name}\" holds numbers, which a node of release 0.6.0 cannot read as months or "
-                + "other periods. Upgrade all nodes, write dates, or state a bare number for a counter.") { Setting = "horizon" };
-        }
-
         (SeriesClock clock, double step) = ChooseClock(time, survey);
         int horizon = forecasts ? CountHorizon(problem.Options.Horizon!, time, clock, step) : 0;
         return new SeriesPlan(time.Name, clock, step, horizon)
         {
             Calendar = time.Calendar,
-            HasLocalCalendar = time.Calendar is not null && problem.Study.Uses(Capability.LocalCalendar),
+            HasLocalCalendar = time.Calendar is not null && problem.Study.UsesLocalCalendar,
         };
     }
 

@@ -130,7 +130,7 @@ internal sealed class ComparisonStage(ContestProblem problem) : IContestStage<Co
     }
 
     private IEnumerable<Candidate> ListBlends(Candidate candidate) =>
-        candidate.Kind == CandidateKind.Average && TreeRecipe.IsCheap(problem.Study)
+        candidate.Kind == CandidateKind.Average && problem.Study.IsCheapContest
             ? TreeBlend.Weights.Select(weight => candidate with { TreesWeight = weight })
             : [candidate];
 
@@ -153,7 +153,7 @@ internal sealed class ComparisonStage(ContestProblem problem) : IContestStage<Co
         Ranking ranking = finalists[0] is { Kind: < CandidateKind.Trees, Loss: { } ofLinear }
             ? Ranking.AddTrees(state.Linear!.Ranking.Rescore(ofLinear), finalists[1..])
             : Ranking.AddTrees(state.Linear?.Ranking, finalists);
-        return TreeRecipe.IsCheap(problem.Study)
+        return problem.Study.IsCheapContest
             ? TreeBlend.PreferAverage(ranking, problem.PlanOf(state.Setup).Label.Kind, state.Setup.ValidationRows)
             : ranking;
     }

@@ -46,7 +46,7 @@ internal sealed class EdgeStage(ContestProblem problem) : IContestStage<FindingE
     private CountPacking ChoosePacking(FindingEdges state)
     {
         bool isBounded = state.Survey.Roll is not { } roll || !problem.ListPresent().Except(roll.Sites).Any();
-        return isBounded && TreeRecipe.IsCheap(problem.Study) ? CountPacking.Choose(state.Labels.Rows) : default;
+        return isBounded && problem.Study.IsCheapContest ? CountPacking.Choose(state.Labels.Rows) : default;
     }
 
     private static ContestSetup CreateSetup(ContestProblem problem, FindingEdges state)
@@ -65,7 +65,7 @@ internal sealed class EdgeStage(ContestProblem problem) : IContestStage<FindingE
             float[]? knots = quantiles.ChooseKnots(search, knotsMax);
             features[search.Feature] = own with { Mean = mean, Deviation = deviation, Knots = knots };
             edges[search.Feature] =
-                TreeRecipe.IsCheap(problem.Study) ? search.Edges() : TreeRecipe.ThinEdges(search.Edges(), state.Labels.Rows);
+                problem.Study.IsCheapContest ? search.Edges() : TreeRecipe.ThinEdges(search.Edges(), state.Labels.Rows);
         }
 
         string key = problem.Store(plan with { Features = features });

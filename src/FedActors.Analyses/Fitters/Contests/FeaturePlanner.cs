@@ -38,20 +38,11 @@ internal sealed class FeaturePlanner(ContestProblem problem, IReadOnlyDictionary
     private FeaturePlan AddForecast(FeaturePlan plan, SeriesPlan series)
     {
         PlannedLabel label = plan.Label;
-        if (problem.Study.Uses(Capability.OriginForecasts))
-        {
-            IEnumerable<PlannedFeature> kept = plan.Features.Where(each => !IsFinerThanStep(each, series));
-            plan = plan with { StartsAtOrigin = true, Features = [.. kept, new(FeatureKind.Step, label.Column.Name)] };
-        }
-
+        IEnumerable<PlannedFeature> kept = plan.Features.Where(each => !IsFinerThanStep(each, series));
+        plan = plan with { StartsAtOrigin = true, Features = [.. kept, new(FeatureKind.Step, label.Column.Name)] };
         if (label.Classes > 0)
         {
             return plan with { Features = [.. plan.Features, .. PlanPastClasses(label.Column, series)] };
-        }
-
-        if (!plan.StartsAtOrigin)
-        {
-            return plan with { Features = [.. plan.Features, .. PlanPastValues(label, series)] };
         }
 
         int[] seasons = [.. ClockPlanner.ListSeasons(series.Clock, series.Step)
@@ -64,7 +55,7 @@ internal sealed class FeaturePlanner(ContestProblem problem, IReadOnlyDictionary
         {
             Label = new PlannedLabel(label.Column, LabelKind.Number, Size: 0),
             Smoothing = rules,
-            BoundsCorrections = problem.Study.Uses(Capability.BoundedCorrections),
+            BoundsCorrections = true,
             Features = [.. plan.Features, .. PlanCorrections(label.Column.Name, series, rules), .. PlanDepartures(plan, rules)],
         };
     }
@@ -139,35 +130,6 @@ internal sealed class FeaturePlanner(ContestProblem problem, IReadOnlyDictionary
         {
             yield return Repeat(label.Name, series, season, seasons: 4);
         }
-    }
-
-    /// <summary>The features of release 0.6.0, for a run with one of its nodes.</summary>
-    private static IEnumerable<PlannedFeature> PlanPastValues(PlannedLabel label, SeriesPlan series)
-    {
-        string column = label.Column.Name;
-        int middle = ChooseMiddleWindow(series);
-        FeatureReference reference = label.IsNonNegative ? FeatureReference.LevelRatio : FeatureReference.LevelDifference;
-        List<PlannedFeature> relative =
-        [
-            .. Enumerable.Range(0, ShortWindow).Select(lag => new PlannedFeature(FeatureKind.Past, column) { Lag = lag }),
-            new(FeatureKind.Mean, column) { Length = middle },
-            new(FeatureKind.Mean, column) { Length = 4 * series.Window },
-        ];
-        foreach (int season in ClockPlanner.ListSeasons(series.Clock, series.Step).Where(season => season <= series.Season))
-        {
-            int seasons = season < series.Season ? 7 : 4;
-            relative.AddRange([.. new[] { 1, seasons, 2 * seasons }.Select(count => Repeat(column, series, season, count))]);
-
-            // What is usual at the origin shows how unusual the latest value is.
-            relative.Add(Repeat(column, series, season, seasons) with { Lag = season });
-        }
-
-        return
-        [
-            .. relative.Select(feature => feature with { Reference = reference }),
-            new(FeatureKind.Mean, column) { Length = series.Window },
-            new(FeatureKind.Spread, column) { Length = middle },
-        ];
     }
 
     private bool IsKnown(StudyColumn column) => DataRequest.Names(problem.Options.Known, column.Name);

@@ -16,9 +16,7 @@ internal sealed class LabelRangeStage(ContestProblem problem) : IContestStage<Fi
 
     private readonly PooledQuantiles _quantiles = new(problem.Study);
 
-    /// <summary>Nodes of earlier releases do not know this stage.</summary>
-    public static ContestState Begin(ContestProblem problem) =>
-        problem.Raw.Classes == 0 && problem.Study.Uses(Capability.ProtectedEdges)
+    public static ContestState Begin(ContestProblem problem) => problem.Raw.Classes == 0
         ? new FindingLabelRange(EdgeSearch.Start(feature: 0) with { FindsRange = true })
         : new Surveying(LabelRange: null);
 

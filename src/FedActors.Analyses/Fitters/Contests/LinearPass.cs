@@ -23,7 +23,6 @@ internal sealed class LinearPass(
 
     private readonly SparseRows _design = rows.Design;
     private readonly double[] _labels = rows.Labels;
-    private readonly double[]? _levels = rows.Planned.Levels;
     private readonly ModelLoss[] _losses = Array.ConvertAll(fits, fit => new ModelLoss(rows.Basis.Plan.Label, fit.Model.Link));
     private readonly int _outputs = rows.Basis.Plan.Label.Outputs;
 
@@ -80,7 +79,7 @@ internal sealed class LinearPass(
         (ModelLoss loss, double label, float[] constants) = (_losses[fit], _labels[row], fits[fit].Model.BaseMargins);
         for (int output = 0; output < margins.Length; output++)
         {
-            margins[output] = (_levels?[row] ?? 0) + constants[output] + margins[output];
+            margins[output] += constants[output];
         }
 
         if (uses[fit][row] == RowUse.Validation)

@@ -114,7 +114,7 @@ internal sealed class LinearStage(ContestProblem problem) : IContestStage<Fittin
     private static double ChooseFirstStrength(ContestProblem problem, FeaturePlan plan)
     {
         double strength = StrengthMax;
-        while (TreeRecipe.IsCheap(problem.Study) && strength < plan.Features.Count)
+        while (problem.Study.IsCheapContest && strength < plan.Features.Count)
         {
             strength *= StrengthStep;
         }

@@ -63,7 +63,7 @@ internal sealed class ProductStage(ContestProblem problem) : IContestStage<Summi
     /// </summary>
     public int CountDense(ContestSetup setup)
     {
-        bool isUneven = setup.OmitsProducts || (problem.IsWide && TreeRecipe.IsCheap(problem.Study));
+        bool isUneven = setup.OmitsProducts || (problem.IsWide && problem.Study.IsCheapContest);
         return setup.Survey.HidingSites > 0 || isUneven ? 0 : problem.LoadBasis(setup.Plan).DenseWidth;
     }
 
@@ -73,7 +73,7 @@ internal sealed class ProductStage(ContestProblem problem) : IContestStage<Summi
         var parts = new long[Math.Clamp(training.Length / RowsPerThread, 1, rows.Data.Threads.Width)][];
         int Start(int part) => (int)((long)training.Length * part / parts.Length);
         rows.Data.Threads.Run(parts.Length, part => CrossProducts.Add(
-            design, training.AsSpan(Start(part)..Start(part + 1)), row => Weigh(rows, labels[row], row), dense,
+            design, training.AsSpan(Start(part)..Start(part + 1)), row => Weigh(rows, labels[row]), dense,
             parts[part] = new long[length]));
         foreach (long[] part in parts.Skip(1))
         {
@@ -83,11 +83,11 @@ internal sealed class ProductStage(ContestProblem problem) : IContestStage<Summi
         return parts[0];
     }
 
-    /// <summary>The curvature of the Poisson loss grows with the label. Nodes of earlier releases weigh all rows alike.</summary>
+    /// <summary>The curvature of the Poisson loss grows with the label. Fixed sites weigh all rows alike.</summary>
     private bool IsWeighted(FeaturePlan plan) => !problem.HasFixedSites && plan.Label.Kind == LabelKind.Count;
 
-    /// <summary>The label stands for the fitted mean. A share of the first guess gives the zeros some weight.</summary>
-    private long Weigh(ContestRows rows, double label, int row)
+    /// <summary>The label stands for the fitted mean. A share of the overall mean gives the zeros some weight.</summary>
+    private long Weigh(ContestRows rows, double label)
     {
         if (!IsWeighted(rows.Basis.Plan))
         {
@@ -95,7 +95,6 @@ internal sealed class ProductStage(ContestProblem problem) : IContestStage<Summi
         }
 
         double mean = Math.Max(rows.Basis.Plan.Label.Mean, rows.Basis.Plan.Label.Size / 100);
-        double guess = rows.Planned.Levels is { } levels ? Math.Exp(levels[row]) : mean;
-        return (long)Math.Clamp(WeightUnit * ((0.75 * label) + (0.25 * guess)) / mean, 1, WeightMax);
+        return (long)Math.Clamp(WeightUnit * ((0.75 * label) + (0.25 * mean)) / mean, 1, WeightMax);
     }
 }

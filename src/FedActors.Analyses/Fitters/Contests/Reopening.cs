@@ -47,12 +47,7 @@ internal sealed class Reopening(ContestProblem problem)
             }
         }
 
-        WithTrees? trees = race is null ? null : (WithTrees?)_trees.Regroup(race, change);
-        if (race is not null && trees is null)
-        {
-            return null;
-        }
-
+        WithTrees? trees = race is null ? null : (WithTrees)_trees.Regroup(race, change);
         if (linear is not null && (state is FittingLinear || HandoverStage.HasNewcomer(problem, linear)))
         {
             return ContinueLinear(state, linear, trees, change);
@@ -64,7 +59,7 @@ internal sealed class Reopening(ContestProblem problem)
             return trees! with { Memory = state.Memory with { Race = null } };
         }
 
-        ContestState next = state is RefittingTrees refit ? _trees.Regroup(refit, change)! : state;
+        ContestState next = state is RefittingTrees refit ? _trees.Regroup(refit, change) : state;
         return next with { Memory = state.Memory with { Race = Store(trees) } };
     }
 

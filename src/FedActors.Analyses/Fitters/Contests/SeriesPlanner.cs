@@ -7,7 +7,7 @@ internal sealed class SeriesPlanner(ContestProblem problem, SeriesSurvey survey)
 {
     private const double Day = SeriesPlan.SecondsPerDay;
 
-    // The window is a whole season if the series cover this many. Only a forecast from the origin can use fewer.
+    // The window is a whole season if the series cover this many. Only a forecast can use fewer.
     private const double SeasonsMin = 3.5;
     private const int WindowMin = 4, WindowUsual = 16;
 
@@ -21,8 +21,7 @@ internal sealed class SeriesPlanner(ContestProblem problem, SeriesSurvey survey)
         }
 
         (_, SeriesClock clock, double step, int horizon) = plan;
-        bool startsAtOrigin = problem.Study.Uses(Capability.OriginForecasts);
-        double steps = (survey.Period / step) - (startsAtOrigin ? 0 : horizon), seasonsMin = startsAtOrigin ? 1 : SeasonsMin;
+        double steps = survey.Period / step, seasonsMin = horizon > 0 ? 1 : SeasonsMin;
         int season = ClockPlanner.ListSeasons(clock, step)
             .LastOrDefault(length => steps >= seasonsMin * length && IsMain(length, step));
         int window = (int)Math.Clamp(steps / 4, WindowMin, WindowUsual);

@@ -38,7 +38,7 @@ internal sealed class SiteTrees(ContestProblem problem, ISiteData data)
     /// <summary>Returns the offsets of each output. They are rounded as the margins are.</summary>
     private static IEnumerable<NumberColumn> ComputeOffsets(ContestRows rows, PlannedModel start)
     {
-        (int count, int outputs, double[]? levels) = (rows.Planned.Count, rows.Basis.Plan.Label.Outputs, rows.Planned.Levels);
+        (int count, int outputs) = (rows.Planned.Count, rows.Basis.Plan.Label.Outputs);
         double[]? linear =
             start.Weights is [] ? null : new WeightBatch(rows.Basis.Width, start.Weights).Multiply(rows.Basis, rows.Planned);
         for (int output = 0; output < outputs; output++)
@@ -46,7 +46,7 @@ internal sealed class SiteTrees(ContestProblem problem, ISiteData data)
             var offsets = new NumberColumn.Builder(count);
             for (int row = 0; row < count; row++)
             {
-                offsets.Add((float)((levels?[row] ?? 0) + (linear?[(row * outputs) + output] ?? 0)));
+                offsets.Add((float)(linear?[(row * outputs) + output] ?? 0));
             }
 
             yield return offsets.Build();
@@ -62,12 +62,6 @@ internal sealed class SiteTrees(ContestProblem problem, ISiteData data)
             && known.Start.Weights.SequenceEqual(start.Weights))
         {
             return;
-        }
-
-        // The folds' trees are not needed if the final ones begin after them.
-        if (growth is { Fold: ContestRows.NoFold, Level.Setup.IsStaggered: false })
-        {
-            Array.ForEach([.. _boosters.Keys.Where(each => each.Fold != growth.Fold)], done => _boosters.Remove(done));
         }
 
         _boosters[key] = new StartedTrees(rows, start, CreateBooster(rows, query.Rows, growth, start));

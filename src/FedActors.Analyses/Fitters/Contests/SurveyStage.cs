@@ -28,7 +28,7 @@ internal sealed class SurveyStage(ContestProblem problem) : IContestStage<Survey
         Length,
     }
 
-    private bool Smooths => problem is { Raw.Classes: 0, Time: not null } && problem.Study.Uses(Capability.OriginForecasts);
+    private bool Smooths => problem is { Raw.Classes: 0, Time: not null, Options.Horizon: not null };
 
     /// <summary>A site that has missed the survey may need another plan. Returns null if there is no such site.</summary>
     public static ContestState? RepeatForNewcomer(ContestProblem problem, SiteSurvey survey) =>

@@ -21,13 +21,12 @@ internal sealed class TreeGrower(ContestProblem problem)
             state.Setup.Labels.SetupWith(trees, [.. problem.PlanOf(state.Setup).SelectForTrees().Select(at => edges[at])]);
         setup = setup with { BaseMargins = problem.CreateLinear(state.Setup, state.Link, []).BaseMargins,
             IsPoisson = state.Link == Link.Log };
-        setup = problem.Study.Uses(Capability.StaggeredTrees) ? setup.Stagger(trees, state.Setup.Labels.Rows) : setup;
+        setup = setup.Stagger(trees, state.Setup.Labels.Rows);
         var first = SeedBooster.Start(SeedBooster.StoreSetup(problem.Pages, setup), trees, state.Setup.Labels);
         var final = new FoldTrial(ContestRows.NoFold, Rows: 0, Sites: 0);
-        FoldTrial? besideFolds = setup.IsStaggered ? final : null;
         TreeEntry entry = state is RefittingTrees
             ? new(isStacked, [final], count)
-            : new(isStacked, state.Setup.Folds, count) { Final = besideFolds };
+            : new(isStacked, state.Setup.Folds, count) { Final = final };
         return entry.MapModels(_ => first);
     }
 

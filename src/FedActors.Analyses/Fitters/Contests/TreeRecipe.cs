@@ -13,11 +13,8 @@ internal static class TreeRecipe
 
     private const string Label = "(label)";
 
-    /// <summary>Whether all nodes know <see cref="Capability.CheapContest"/>, which builds on staggered trees.</summary>
-    public static bool IsCheap(Study study) => study.Uses(Capability.CheapContest) && study.Uses(Capability.StaggeredTrees);
-
     public static CostPlan PlanCosts(Study study, ContestSize size) =>
-        new(size) { IsCheap = IsCheap(study), KnowsShortTables = study.Uses(Capability.ShortTables) };
+        new(size) { IsCheap = study.IsCheapContest, AllowsShortTables = study.AllowsShortTables };
 
     /// <summary>
     /// Keeps fewer of a column's edges for a small table, if deep levels cannot merge them. A column that is mostly zero has few,
@@ -66,7 +63,7 @@ internal static class TreeRecipe
             MinRows = costs.LeafRowsMin,
             ColumnShare = costs.ChooseColumnShare(features.Length),
             IsPoisson = link == Link.Log,
-            HasOffsets = isStacked || plan.HasLevel,
+            HasOffsets = isStacked,
         };
         options = costs.IsCheap ? Economise(options, costs) : options;
         return new TreeProblem(options, study with { Columns = [plan.Label.Column with { Name = Label }, .. features] });

@@ -10,7 +10,6 @@ namespace FedActors.Analyses.Fitters.Contests;
 /// <summary>
 /// Grows trees from a constant and trees on top of the best linear model, in the same rounds, until their validation losses stop
 /// falling. Trees for all training rows grow beside them, and so learn from the same sites; the refit completes the winner's.
-/// With a node of an earlier release, the refit grows them from the start.
 /// </summary>
 internal sealed class TreeStage(ContestProblem problem) : IContestStage<WithTrees>
 {
@@ -62,15 +61,8 @@ internal sealed class TreeStage(ContestProblem problem) : IContestStage<WithTree
 
     public static ContestState BeginRefit(ContestProblem problem, WithTrees race, Ranking ranking)
     {
-        var grower = new TreeGrower(problem);
         var refit = new RefittingTrees(race.Setup, race.Link, race.Linear, race.Trees, ranking);
-        if (race.Trees is [{ Final: null }, ..])
-        {
-            IEnumerable<TreeEntry> needed = race.Trees.Where(entry => IsNeeded(ranking, entry));
-            refit = refit with { Trees = [.. needed.Select(entry => grower.Start(refit, entry.IsStacked, entry.FinalCount))] };
-        }
-
-        return ListDue(refit).Any() ? refit : Decide(problem, grower, refit);
+        return ListDue(refit).Any() ? refit : Decide(problem, new TreeGrower(problem), refit);
     }
 
     /// <summary>Estimates the iterations until a validation loss stops falling.</summary>
@@ -103,13 +95,8 @@ internal sealed class TreeStage(ContestProblem problem) : IContestStage<WithTree
         ListDue(state).Max(due => (int?)CountFinal(due.Entry) - due.Trial.Training!.Iteration) ?? 0;
 
     /// <summary>Takes any state with trees. A newcomer reopens the race, also after the comparison.</summary>
-    public ContestState? Regroup(WithTrees state, CohortChange change)
+    public ContestState Regroup(WithTrees state, CohortChange change)
     {
-        if (!problem.Study.Uses(Capability.StaggeredTrees))
-        {
-            return null;
-        }
-
         TreeEntry[] entries = Array.ConvertAll(state.Trees, entry => _grower.Regroup(state, entry, change));
         return state is not RacingTrees && entries.Any(entry => entry is { Final: not null, End: null })
             ? new RacingTrees(state.Setup, state.Link, state.Linear, entries) { Step = state.Step }
@@ -288,7 +275,7 @@ internal sealed class TreeStage(ContestProblem problem) : IContestStage<WithTree
     {
         bool IsIdle(TreeEntry entry) => entry is { IsStacked: true, End: GrowthEnd.Converged }
             && entry.Loss > (1 - StackedGainMin) * _grower.ListLosses(state, entry)[0];
-        if (losses.Length <= 2 * Patience || !TreeRecipe.IsCheap(problem.Study) || !state.Trees.Any(IsIdle))
+        if (losses.Length <= 2 * Patience || !problem.Study.IsCheapContest || !state.Trees.Any(IsIdle))
         {
             return false;
         }

@@ -257,7 +257,7 @@ internal sealed class NoisyDescent
             Scaling = _inputs.ReadMoments(sums, rows),
             Constant = _classes == 0 ? [0] : LabelBalance.FitConstant(sums.Values[^_classes..], sums.Deviation, rows),
         };
-        if (_study.Edition.Recipe == PrivateRecipe.First)
+        if (_study.Recipe == PrivateRecipe.First)
         {
             return Begin(query, rows, signal);
         }

@@ -37,7 +37,6 @@ internal static class TreeCountText
                 TreeStop.FewRows => FallBack("there are too few, or too few sites may score them (node.policy.cell-min, and "
                     + "\"test-scores\" in node.policy.metrics)"),
                 TreeStop.OneClass => FallBack("they all have the same class"),
-                TreeStop.OlderNode => FallBack("a node runs an earlier release"),
                 TreeStop.Limit => $"The model was still improving at the limit of {Counted(problem.Options.Count)}. Raise "
                     + "model.trees.learning-rate, or set a higher model.trees.count.",
                 _ => null,

@@ -58,7 +58,7 @@ internal sealed class TreeTraining(TreeProblem problem)
         Scorer(query.Model).Answer(query.Scores!, data, sum);
 
         // The model that a site gets after a refit has no test rows left.
-        if (problem.Study.Uses(Capability.Refit) && CompareAlone is { } compare)
+        if (problem.Study.RefitsLatest && CompareAlone is { } compare)
         {
             data.Defer?.Invoke(compare(problem, data, PredictTestRows(query.Model!.Value, data)));
         }

@@ -42,7 +42,7 @@ internal sealed class CoxMethod : IPredictiveMethod
     public Computation CreateForFold(AnalysisSettings settings, Study study) => FrameOf(settings, study).Start is { } start
         ? throw start.Node.Error(
             "a model with start times has no concordance, so it cannot be validated. Remove the validation settings.")
-        : Create(settings, study.With(Capability.EventCheck, isUsed: false), isFold: true);
+        : Create(settings, study with { ChecksEvents = false }, isFold: true);
 
     public PredictionKind KindOfPrediction(AnalysisSettings settings) => PredictionKind.Risk;
 

@@ -50,6 +50,6 @@ internal sealed class EventCheck(ModelFrame frame, IComputation<CoxState, CoxQue
 
     /// <summary>The concordance's round has the final coefficients, but a model with start times lacks that round.</summary>
     private bool IsAsked(CoxQuery query) =>
-        frame.Study.Uses(Capability.EventCheck)
+        frame.Study.ChecksEvents
         && query.Step == (frame.Start is null ? CoxStep.Concordance : CoxStep.Derivatives);
 }

@@ -55,7 +55,7 @@ internal sealed class GlmComputation(GlmOptions options, ModelFrame frame) : ICo
         new GlmSummary(options, new Design(frame, state.Census!.Coding), state).ToResult();
 
     private bool ChecksOutcome(GlmStage stage) =>
-        frame.Study.Uses(Capability.OutcomeCheck) && options.Family == Family.Binomial && stage == GlmStage.Newton;
+        frame.Study.ChecksOutcomes && options.Family == Family.Binomial && stage == GlmStage.Newton;
 
     private GlmFit WithMeat(GlmState state, SumReader total)
     {

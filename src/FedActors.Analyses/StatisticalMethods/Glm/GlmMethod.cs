@@ -31,7 +31,7 @@ internal sealed class GlmMethod : IPredictiveMethod
 
     /// <summary>A fold's model only predicts, so it needs no robust errors.</summary>
     public Computation CreateForFold(AnalysisSettings settings, Study study) => Create(
-        GlmOptions.Read(settings) with { Errors = StandardErrors.Plain }, study.With(Capability.OutcomeCheck, isUsed: false));
+        GlmOptions.Read(settings) with { Errors = StandardErrors.Plain }, study with { ChecksOutcomes = false });
 
     public PredictionKind KindOfPrediction(AnalysisSettings settings) =>
         GlmOptions.Read(settings).Family == Family.Binomial ? PredictionKind.Probability : PredictionKind.Mean;

@@ -12,7 +12,7 @@ internal sealed class GlmSums(Family family, Design design, GlmQuery query)
 
     /// <summary>
     /// The field "repeats" counts the rows beyond each person's first. It takes the place of a field that only the first query
-    /// needs, so a node of an earlier release sends 0, which matches the errors that it computes.
+    /// needs.
     /// </summary>
     public static SumLayout Layout(int columns, bool isFirst) => new SumLayout()
         .Exact(SumTopic.Glm, "information", SymmetricSystem.PackedLength(columns)).Exact(SumTopic.Glm, "score", columns)

@@ -94,7 +94,7 @@ internal sealed class BriefRequests(BriefAnnouncer run, Func<Refusal?> notLeadin
         // A decision about an earlier run means that the site has not seen the current one yet.
         bool isOutdated = said.Run is { } decided && decided != present?.Description?.Run;
         Acceptance decision = isOutdated ? Acceptance.Considering : said.Decision!.Value;
-        DeclineCause? cause = decision == Acceptance.Declined ? said.Cause ?? LegacyDecisions.CauseOf(said.Flaw ?? "") : null;
+        DeclineCause? cause = decision == Acceptance.Declined ? said.Cause ?? DeclineCause.Unavailable : null;
 
         // A site that has been told of the run's end has nothing left to decide.
         bool hasEnded = present is { Stage: RunStage.Ended };

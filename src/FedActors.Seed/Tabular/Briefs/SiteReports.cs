@@ -101,9 +101,7 @@ internal sealed class SiteReports(Lock gate, BriefBoard board, TimeProvider time
         }
     }
 
-    /// <summary>
-    /// Records a node that opens a session without describing a table, because it has no table or runs an earlier release.
-    /// </summary>
+    /// <summary>Records a node that opens a session without describing a table, because it has none.</summary>
     public void NoteSession(ClientId node, string site)
     {
         lock (gate)
@@ -166,7 +164,7 @@ internal sealed class SiteReports(Lock gate, BriefBoard board, TimeProvider time
 /// <summary>A site's table description, or its refusal to give one.</summary>
 /// <param name="Table">The description; null if the site's policy discloses nothing or its data is not a table.</param>
 /// <param name="ReadsSchema">
-/// Whether the node reads its table with the run's schema. False for nodes of earlier releases and nodes without a table.
+/// Whether the node reads its table with the run's schema. False for nodes without a table.
 /// </param>
 internal sealed record ReportedTable(string Site, SiteTable? Table, long HeardAt, bool ReadsSchema)
 {

@@ -65,7 +65,7 @@ internal sealed class ParentBriefs(RunAbove above, FederationOptions file, ILogg
             {
                 waits($"this region skips run {brief.Run}, and the next run has not begun");
                 telling = isStudy && brief.Stage != RunStage.Compute
-                    ? await DeclineLaterAsync(passed, null, cancellation) : telling;
+                    ? await DeclineLaterAsync(passed, DeclineCause.Unavailable, cancellation) : telling;
                 continue;
             }
 
@@ -96,8 +96,7 @@ internal sealed class ParentBriefs(RunAbove above, FederationOptions file, ILogg
         {
             Problem? problem = (error as ProblemException)?.Problem;
             _asked = problem?.Leader is { } leader ? above.ClientOfLeader(leader) : _asked;
-            waits?.Invoke(problem?.Reason == Reasons.NotFound ? $"the seed nodes at {above.Address} run an earlier release that does "
-                + "not support regions" : error.Message);
+            waits?.Invoke(error.Message);
             await Task.Delay(AskAgain, cancellation);
             return null;
         }
@@ -108,7 +107,7 @@ internal sealed class ParentBriefs(RunAbove above, FederationOptions file, ILogg
     /// immediately, so the delay prevents a busy loop.
     /// </summary>
     private static async Task<byte[]> DeclineLaterAsync(
-        Alarm.PassedOver passed, DeclineCause? cause, CancellationToken cancellation)
+        Alarm.PassedOver passed, DeclineCause cause, CancellationToken cancellation)
     {
         await Task.Delay(AskAgain, cancellation);
         var decision = new SiteDecision { Decision = Acceptance.Declined, Run = passed.Run, Flaw = passed.Reason, Cause = cause };

@@ -108,8 +108,12 @@ internal sealed class StudyAbove(RunAbove above, ParentBriefs briefs, RunDescrip
         && brief.Description?.Digest() == description.Digest();
 
     private byte[] NotReady(string? cause) => cause is null || TimeProvider.System.GetElapsedTime(_began) < PrepareMax
-        ? Decision(Acceptance.Considering) : Decision(Acceptance.Declined, $"the region is not ready yet: {cause.TrimEnd('.')}");
+        ? Decision(Acceptance.Considering)
+        : Decision(Acceptance.Declined, $"the region is not ready yet: {cause.TrimEnd('.')}", DeclineCause.Unavailable);
 
-    private byte[] Decision(Acceptance decision, string? reason = null) => JsonSerializer.SerializeToUtf8Bytes(
-        new SiteDecision { Decision = decision, Run = description.Run, Flaw = reason }, AgreementJson.Default.SiteDecision);
+    private byte[] Decision(Acceptance decision, string? reason = null, DeclineCause? cause = null)
+    {
+        var said = new SiteDecision { Decision = decision, Run = description.Run, Flaw = reason, Cause = cause };
+        return JsonSerializer.SerializeToUtf8Bytes(said, AgreementJson.Default.SiteDecision);
+    }
 }

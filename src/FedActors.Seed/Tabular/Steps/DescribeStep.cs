@@ -260,8 +260,8 @@ internal sealed class DescribeStep(StepContext run, RunTables tables, bool isAga
         if (string.Join(", ", sites.Where(site => !site.HasTable).Select(site => site.Site)) is { Length: > 0 } others)
         {
             run.Log.Event(LogLevel.Warning, "columns",
-                $"{others}: the node runs an earlier release or has no table. Such nodes match columns by position and scale "
-                + "them using only their own rows; upgrade them, or make sure that their columns are in this order: "
+                $"{others}: the node has no table. Such nodes match columns by position and scale "
+                + "them using only their own rows; make sure that their columns are in this order: "
                     + string.Join(", ", schema.FeatureNames.Take(50)),
                 ("nodes", others));
         }

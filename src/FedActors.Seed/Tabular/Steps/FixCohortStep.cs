@@ -325,7 +325,7 @@ internal sealed class FixCohortStep(StepContext run, RunTables tables, StudyOpti
             { Core: { } core } =>
                 $"cannot do without {string.Join(", ", core)}, because not all sites have consented with {SiteConsent.Setting}",
             { Privacy: not null, Notes: [var reason] } => $"has fixed sites. {reason}",
-            _ when unable is not "" => $"{NeedsAll} of {unable}: regions, nodes of earlier releases and thresholds that are "
+            _ when unable is not "" => $"{NeedsAll} of {unable}: regions and thresholds that are "
                 + "counted over all sites need fixed sites",
             _ => $"{NeedsAll} a site's policy, approval or earlier runs require that",
         };

@@ -35,7 +35,7 @@ internal sealed record EarlierCohort(CohortHistory History, IReadOnlyList<string
     }
 
     /// <summary>Returns the terms that a site is expected to state.</summary>
-    public SiteConsent? ExpectTerms(string site) => History.Latest!.Contains(site)
+    public SiteConsent? ExpectTerms(string site) => History.Latest.Contains(site)
         ? new(IsGiven: false) { History = History, AllowsRepeats = Allowing.Contains(site) } : null;
 
     /// <summary>A concurrent run may win the race, because either cohort serves for a forecast.</summary>

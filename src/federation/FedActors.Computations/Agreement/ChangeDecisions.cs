@@ -48,8 +48,7 @@ internal sealed class ChangeDecisions(
         bool allowsRepeats = false)
     {
         string[] exposed = history?.ListExposed(together, outside, site => FindAnswer(site) == false) ?? [];
-        ChangeDecisions known = history?.Latest is null ? None : this;
-        return [.. exposed.Where(site => !known.Covers(answering, site, allowsRepeats))];
+        return [.. exposed.Where(site => !Covers(answering, site, allowsRepeats))];
     }
 
     /// <summary>Returns the objections of sites without <see cref="SiteConsent.AllowsRepeats"/> to a known change.</summary>

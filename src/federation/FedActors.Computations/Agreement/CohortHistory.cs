@@ -12,8 +12,8 @@ internal sealed record CohortHistory(
 {
     public static CohortHistory Empty { get; } = new([], [], []) { Latest = [], Settled = [] };
 
-    /// <summary>The sites of the latest run. It is null from nodes of earlier releases, which know no decisions.</summary>
-    public IReadOnlyList<string>? Latest { get; init; }
+    /// <summary>The sites of the latest run. A stored description can lack them.</summary>
+    public IReadOnlyList<string> Latest { get => field ?? []; init; }
 
     /// <summary>The sites that an accepted run has already left in a batch of one or two.</summary>
     public IReadOnlyList<string>? Settled { get; init; }
@@ -24,9 +24,8 @@ internal sealed record CohortHistory(
     /// <param name="refuses">Whether a site has said no, so that its return is a change too.</param>
     public string[] ListExposed(IReadOnlyList<string> together, IReadOnlyList<string> outside, Func<string, bool>? refuses = null)
     {
-        bool NeedsDecision(string site) => (Latest?.Contains(site), together.Contains(site)) switch
+        bool NeedsDecision(string site) => (Latest.Contains(site), together.Contains(site)) switch
         {
-            (null, _) => false,
             _ when Settled?.Contains(site) != true => true,
             (true, false) => true,
             (false, true) => refuses?.Invoke(site) == true,
@@ -48,7 +47,7 @@ internal sealed record CohortHistory(
         [.. ListSmallBatches(together, outside).SelectMany(batch => batch).Order(StringComparer.Ordinal)];
 
     /// <summary>Returns the sites of the latest run whose own sums the masks have hidden.</summary>
-    public IEnumerable<string> ListHidden() => (Latest ?? []).Except(Revealed.Except(Core));
+    public IEnumerable<string> ListHidden() => Latest.Except(Revealed.Except(Core));
 
     /// <summary>Returns every site that the history names.</summary>
     public IEnumerable<string> ListSites() => Groups.SelectMany(group => group).Union(Revealed);

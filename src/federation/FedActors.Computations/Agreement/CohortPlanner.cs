@@ -23,7 +23,7 @@ internal sealed class CohortPlanner(IReadOnlyDictionary<string, SiteConsent?> pr
 
     public CohortPlan Plan()
     {
-        string[] missed = KeepAbsent(Remembering.SelectMany(each => each.History.Latest ?? []));
+        string[] missed = KeepAbsent(Remembering.SelectMany(each => each.History.Latest));
         string[] owed = KeepAbsent(Remembering.SelectMany(each => ListOwed(each.Site, each.Terms, each.History)));
         string[] all = [.. present.Keys.Order(StringComparer.Ordinal)];
         if (owed is [] && Accept(all))
@@ -57,26 +57,18 @@ internal sealed class CohortPlanner(IReadOnlyDictionary<string, SiteConsent?> pr
         [.. sites.Intersect(Awaitable).Except(present.Keys).Order(StringComparer.Ordinal)];
 
     /// <summary>An outage never overrides a site's decision, however many sites it takes.</summary>
-    private IEnumerable<string> ListOwed(string site, SiteConsent terms, CohortHistory history)
-    {
-        // A node of an earlier release does not name the sites of its latest run.
-        string[] all = [.. present.Keys];
-        (string[] masked, string[] unmasked) = isMasked ? (all, []) : (Array.Empty<string>(), all);
-        return history.Latest is null
-            ? decisions.ListObjections(site, history, masked, unmasked, terms.AllowsRepeats)
-            : history.ListHidden().Where(other => !decisions.Covers(site, other, terms.AllowsRepeats));
-    }
+    private IEnumerable<string> ListOwed(string site, SiteConsent terms, CohortHistory history) =>
+        history.ListHidden().Where(other => !decisions.Covers(site, other, terms.AllowsRepeats));
 
     private bool Accept(string[] cohort) => ListObjections(cohort) is [] || HasCore(cohort);
 
     private bool IsAboutNewcomer(Objection objection) =>
-        present.ContainsKey(objection.Exposed) && !present[objection.Answering]!.History!.Latest!.Contains(objection.Exposed);
+        present.ContainsKey(objection.Exposed) && !present[objection.Answering]!.History!.Latest.Contains(objection.Exposed);
 
-    /// <summary>Nodes of earlier releases have other rules for fixed sites, and answer for themselves.</summary>
     private Objection[] ListObjections(string[] cohort) =>
     [
         .. from each in Remembering
-           where each.History.Latest is not null && cohort.Contains(each.Site)
+           where cohort.Contains(each.Site)
            from exposed in decisions.ListObjections(
                each.Site, each.History, isMasked ? cohort : [], isMasked ? [] : cohort, each.Terms.AllowsRepeats)
            select new Objection(each.Site, exposed),

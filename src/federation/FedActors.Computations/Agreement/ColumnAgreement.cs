@@ -29,7 +29,7 @@ internal sealed record ColumnAgreement(SchemaDraft Draft, SiteChecks Checks, str
         Finding[] findings =
         [
             .. draft.Findings,
-            .. sharesHoldOut ? new SplitAgreement(sites).CheckRounds() : [],
+            .. sharesHoldOut ? SiteHoldOut.FindCopies(sites) : [],
             .. RowMemory.Check(sites),
             .. Finding.ClippedValues.Find(
                 [.. sites.Where(site => site.Table.HasPeaks).Select(site => site.Site).Order(StringComparer.Ordinal)], []),

@@ -22,17 +22,12 @@ internal static class PrivateCore
             return KeepSites($"the sites share the noise ({PersonPrivacy.Name}.colluders)");
         }
 
-        if (sites.Where(each => each.Table.Consent is null).Select(each => each.Site).ToArray() is [_, ..] earlier)
-        {
-            return KeepSites($"the nodes of {string.Join(", ", earlier)} run an earlier release");
-        }
-
         if (StudyCore.Choose(sites, study.IsMasked) is not { } core)
         {
             return KeepSites("a site's policy or approval requires that");
         }
 
-        Study elastic = study.WithRecipe(PrivateRecipe.Elastic) with { Core = core };
+        Study elastic = study with { Recipe = PrivateRecipe.Elastic, Core = core };
         int CountPaid(Study asked) => sites.Count(each => each.Table.Privacy?.Stored.ContainsKey(run.QuestionOf(asked)) == true);
 
         // Stored answers fit only the sums that led to them, so a further site would pay for a run that the others must refuse.

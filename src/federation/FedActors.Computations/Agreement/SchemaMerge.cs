@@ -474,7 +474,7 @@ internal sealed class SchemaMerge(IReadOnlyList<(string Site, SiteTable Table)> 
             + HowToMap([.. clusters.Where(cluster => cluster.Words.Count > 1)]));
     }
 
-    /// <summary>Returns null unless all sites state a slot, because a node of an earlier release knows none.</summary>
+    /// <summary>Returns null unless all sites state a slot.</summary>
     private static VectorSlot? MergeSlots((string Site, SiteColumn Column)[] found)
     {
         (string Site, SiteColumn Column)[] stated = [.. found.Where(each => each.Column.Slot is not null)];

@@ -86,7 +86,7 @@ internal sealed record SiteColumn(string Name, ColumnKind Kind)
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public VectorSlot? Slot { get; init; }
 
-    /// <summary>Null if the site cannot be asked to read the column as another kind, like nodes of earlier releases.</summary>
+    /// <summary>Null if the site cannot be asked to read the column as another kind.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public KindChoice? Choice { get; init; }
 

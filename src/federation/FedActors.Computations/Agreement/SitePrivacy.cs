@@ -14,13 +14,6 @@ internal sealed record SitePrivacy(
     /// <summary>Whether <c>data.csv.group</c> identifies people. Otherwise the guarantee is for single rows.</summary>
     public bool HasGroups { get; init; }
 
-    /// <summary>Whether <see cref="HasGroups"/> also holds for the stored answers. Earlier releases do not know that.</summary>
-    public bool RecordsUnits { get; init; }
-
-    /// <summary>The latest recipe that the node knows for this run.</summary>
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
-    public PrivateRecipe Recipe { get; init; }
-
     /// <summary>Returns the study whose noise satisfies every site.</summary>
     /// <param name="mayChange">Whether the run lets its sites change. The result has its <see cref="Study.Core"/>.</param>
     /// <exception cref="MalformedInputException">A site cannot pay, so none should.</exception>
@@ -43,7 +36,7 @@ internal sealed record SitePrivacy(
             Privacy = study.Privacy! with
             {
                 Budgets = budgets.Count == 0 ? null : budgets,
-                HasGroups = all.All(each => each.Terms.ProtectsGroups(question)),
+                HasGroups = all.All(each => each.Terms.HasGroups),
                 StoredOn = all.Min(each => each.Terms.Stored.TryGetValue(question, out DateOnly day) ? day : (DateOnly?)null),
             },
         };
@@ -55,7 +48,7 @@ internal sealed record SitePrivacy(
     {
         (string Site, SitePrivacy Terms)[] all = ListTerms(sites);
         Study study = run.For([.. all.Select(each => each.Site)], isMasked, all.Max(each => each.Terms.Colluders));
-        study = EditionAgreement.AgreeOnRecipe(run, study, all);
+        study = KeepPaidRecipe(run, study, all);
         return mayChange ? PrivateCore.Choose(run, study, sites) : study;
     }
 
@@ -71,5 +64,11 @@ internal sealed record SitePrivacy(
             string.Join(", ", silent), "no privacy budget is stated. Each site must set node.example-privacy.epsilon-max.");
     }
 
-    private bool ProtectsGroups(string question) => HasGroups && (RecordsUnits || !Stored.ContainsKey(question));
+    /// <summary>A site that has paid for the first recipe's answers must not pay again for today's.</summary>
+    private static Study KeepPaidRecipe(PrivateStudy run, Study study, (string Site, SitePrivacy Terms)[] all)
+    {
+        Study first = study with { Recipe = PrivateRecipe.First };
+        bool IsPaid(Study asked) => all.Any(each => each.Terms.Stored.ContainsKey(run.QuestionOf(asked)));
+        return IsPaid(first) && !IsPaid(study) ? first.AddFindings([new Finding.EarlierRecipe([])]) : study;
+    }
 }

@@ -27,8 +27,7 @@ internal sealed record SiteTable(string Label, IReadOnlyList<SiteColumn> Columns
     public IReadOnlyList<int>? Picture { get; init; }
 
     /// <summary>
-    /// Whether all images are grey, and the site leaves their channels to the run. <see cref="Picture"/> has three even so,
-    /// which is what a seed node of an earlier release expects.
+    /// Whether all images are grey, and the site leaves their channels to the run. <see cref="Picture"/> has three even so.
     /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool IsGrey { get; init; }
@@ -66,7 +65,7 @@ internal sealed record SiteTable(string Label, IReadOnlyList<SiteColumn> Columns
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public SitePrivacy? Privacy { get; init; }
 
-    /// <summary>Null if the site needs fixed sites, as regions and nodes of earlier releases do.</summary>
+    /// <summary>Null if the site needs fixed sites, as regions do.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public SiteConsent? Consent { get; init; }
 
@@ -77,11 +76,11 @@ internal sealed record SiteTable(string Label, IReadOnlyList<SiteColumn> Columns
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public SiteConsent? IdleConsent { get; init; }
 
-    /// <summary>The terms of a site that needs fixed sites in an exact study. Null from earlier releases.</summary>
+    /// <summary>The terms of a site that needs fixed sites in an exact study.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public SiteConsent? FixedTerms { get; init; }
 
-    /// <summary>A bound on the rows of one person. In a study, null means that the node is too old to count people.</summary>
+    /// <summary>A bound on the rows of one person. Null stands for one.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public int? RowsPerPerson { get; init; }
 
@@ -93,21 +92,13 @@ internal sealed record SiteTable(string Label, IReadOnlyList<SiteColumn> Columns
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool HasSeriesDates { get; init; }
 
-    /// <summary>Whether the node can grow the trial model of automatic trees. Nodes of earlier releases cannot.</summary>
+    /// <summary>Whether a study's rows are ordered by a time column.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
-    public bool GrowsTrial { get; init; }
+    public bool HasTimes { get; init; }
 
-    /// <summary>Whether the node can grow several trees at once. Nodes of earlier releases cannot.</summary>
+    /// <summary>Whether a model's test rows have groups or times.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
-    public bool StaggersTrees { get; init; }
-
-    /// <summary>Whether the node can forecast every step from the latest rows. Nodes of earlier releases cannot.</summary>
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
-    public bool ForecastsFromOrigin { get; init; }
-
-    /// <summary>Whether a model's test rows have groups or times. It is null for analyses, and from earlier releases.</summary>
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
-    public bool? HasDependentRows { get; init; }
+    public bool HasDependentRows { get; init; }
 
     /// <summary><see cref="People.RowsTypical"/> for training in rounds; null if each row stands alone.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
@@ -117,11 +108,11 @@ internal sealed record SiteTable(string Label, IReadOnlyList<SiteColumn> Columns
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? GroupName { get; init; }
 
-    /// <summary>Null from earlier releases, and for a run that cannot use the shared hold-out.</summary>
+    /// <summary>Null for a run that cannot use the shared hold-out.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public SiteHoldOut? HoldOut { get; init; }
 
-    /// <summary>Null from earlier releases, and from a site that keeps no record of its rows.</summary>
+    /// <summary>Null from a site that keeps no record of its rows.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public RowMemory? Memory { get; init; }
 
@@ -132,18 +123,6 @@ internal sealed record SiteTable(string Label, IReadOnlyList<SiteColumn> Columns
     /// <summary>Whether the site lacks the permission to add classes or categories to a masked study that has begun.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool WithholdsNewWords { get; init; }
-
-    /// <summary>Whether the node knows the check for a reversed outcome. Nodes of earlier releases do not.</summary>
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
-    public bool ChecksOutcomes { get; init; }
-
-    /// <summary>The same for the events of a Cox model.</summary>
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
-    public bool ChecksEvents { get; init; }
-
-    /// <summary>The node's capabilities that have no field of their own; null for none.</summary>
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
-    public IReadOnlyList<string>? Capabilities { get; init; }
 
     /// <summary>
     /// Whether the site has fewer rows than its disclosure threshold. Such a site discloses only its column names and whether

@@ -73,7 +73,7 @@ internal sealed class StudyAgreement(StudyOptions run, bool isMasked)
 
         StudyAddition addition = new StudyGrowth(run, study).Review(site, table);
         Confirmation[]? given = SiteTable.ListConfirmations([(site, table)]);
-        Finding[] copies = new SplitAgreement([(site, table)]).FindCopies();
+        Finding[] copies = SiteHoldOut.FindCopies([(site, table)]);
         AgreementException.RequireAnswers([.. copies, .. CompareUnits(study, founders, site, table)], given);
         return addition with { Confirmations = given };
     }

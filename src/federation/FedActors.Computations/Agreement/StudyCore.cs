@@ -71,7 +71,7 @@ internal static class StudyCore
 
         if (table.Consent is not { } consent)
         {
-            return $"{site} needs fixed sites: it is a region, runs an earlier release, or counts its threshold over all sites";
+            return $"{site} needs fixed sites: it is a region, or counts its threshold over all sites";
         }
 
         if (consent.ValidateCore(site, core, study.IsMasked) is { } refusal)

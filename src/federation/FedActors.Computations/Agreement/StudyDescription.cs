@@ -11,7 +11,7 @@ internal static class StudyDescription
     /// Describes a table. A numeric column that the study uses as a category is still described as numeric, and its levels are
     /// listed too.
     /// </summary>
-    public static SiteTable Of(StudyTable table, int cellMin) => EditionAgreement.Announce(new(table.Options.Label ?? "",
+    public static SiteTable Of(StudyTable table, int cellMin) => new(table.Options.Label ?? "",
     [
         .. table.Columns.Select(column => Describe(table, column, cellMin)),
         .. table.Skipped.Select(column => new SiteColumn(column.Name, ColumnKind.Category)
@@ -31,12 +31,13 @@ internal static class StudyDescription
         MissingWords = table.Options.MissingWords,
         SeriesColumn = table.People.All >= cellMin ? table.SeriesColumn : null,
         HasSeriesDates = table.People.All >= cellMin && table.HasSeriesDates,
-        HasDependentRows = table is { Options.Label: null, Sides: null } ? null
-            : table.Groups is not null || table.Times is not null,
+        HasDependentRows = table is not { Options.Label: null, Sides: null }
+            && (table.Groups is not null || table.Times is not null),
+        HasTimes = table.Times is not null,
         GroupName = table.Series is null ? null : table.Options.Group,
         Confirmations = table.Options.ListConfirmations(),
         HoldOut = SiteHoldOut.Describe(table, cellMin),
-    }, table);
+    };
 
     /// <summary>
     /// A region forwards its sites' descriptions, so that columns are merged as if each site took part directly.

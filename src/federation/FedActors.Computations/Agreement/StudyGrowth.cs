@@ -83,8 +83,8 @@ internal sealed class StudyGrowth(StudyOptions run, Study study)
 
         if (agreed.IsLocalTime && own is { Kind: ColumnKind.Date, HasOffsets: null, Calendar: null })
         {
-            throw new AgreementException($"the run reads \"{agreed.Name}\" in local time, but this site has a file, an SQL "
-                + $"source or an earlier release. {NewRun}.");
+            throw new AgreementException($"the run reads \"{agreed.Name}\" in local time, but this site has a file or an SQL "
+                + $"source. {NewRun}.");
         }
 
         return Fits(own, agreed) ? own : throw new AgreementException(
@@ -136,8 +136,12 @@ internal sealed class StudyGrowth(StudyOptions run, Study study)
                 + "this site does not. Correct its data.csv.label or data.csv.regression, and restart the node.");
         }
 
-        EditionAgreement.RequireEdition(study, table);
-        if (table.HoldOut is { IsNeeded: true } && run.Plan.HoldsOut && !study.Uses(Capability.SharedHoldOut))
+        if (study.RefitsLatest && !table.HasTimes)
+        {
+            throw new AgreementException($"the run tests on the latest rows, but this site has no time column. {NewRun}.");
+        }
+
+        if (table.HoldOut is { IsNeeded: true } && run.Plan.HoldsOut && !study.SharesHoldOut)
         {
             throw new AgreementException($"its groups or repeated rows need data.split = shared. {NewRun}.");
         }

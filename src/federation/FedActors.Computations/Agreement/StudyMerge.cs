@@ -16,14 +16,14 @@ internal sealed class StudyMerge
     private readonly ColumnNotes _onColumns = new();
     private readonly FeatureMerge? _features;
     private readonly Finding[]? _scoredUnits;
-    private readonly Edition _edition;
+    private readonly StudyChoices _choices;
 
     private StudyMerge(StudyPlan plan, AnalysisNeeds needs, IEnumerable<(string Site, SiteTable Table)> sites)
     {
         (_plan, _needs, _members) = (plan, needs, [.. sites.OrderBy(each => each.Site, StringComparer.Ordinal)]);
         _sites = [.. _members.SelectMany(each => each.Table.Parts is not { Count: > 0 } parts ? [each]
             : parts.OrderBy(part => part.Key, StringComparer.Ordinal).Select(part => ($"{each.Site}/{part.Key}", part.Value)))];
-        _edition = new EditionAgreement(plan, _sites).Agree();
+        _choices = new StudyChoices(plan, [.. _sites.Select(each => each.Table)]);
         if (plan.ScoresModel)
         {
             // The model dictates the columns, so the sites have nothing to agree on.
@@ -82,10 +82,9 @@ internal sealed class StudyMerge
         RequireUsed(columns, StudySettings.Reference, _plan.References?.Keys);
         RequireUsed(columns, StudySettings.Levels, _plan.Levels?.Keys);
         NoteMissingWords();
-        var split = new SplitAgreement(_sites);
         Finding[] units = _scoredUnits ?? FindOtherUnits(columns.Select(column => column.Name));
         Confirmation[]? confirmations = SiteTable.ListConfirmations(_members);
-        AgreementException.RequireAnswers([.. units, .. split.FindCopies()], confirmations);
+        AgreementException.RequireAnswers([.. units, .. SiteHoldOut.FindCopies(_sites)], confirmations);
         string[] regions = [.. _members.Where(each => each.Table.Parts is not null).Select(each => each.Site)];
         if (regions.Length > 0)
         {
@@ -94,43 +93,26 @@ internal sealed class StudyMerge
         }
 
         int rowsPerPerson = _sites.Max(each => each.Table.RowsPerPerson ?? 1);
-        bool countsPeople = rowsPerPerson > 1 && _sites.All(each => each.Table.RowsPerPerson is not null);
-        int cellMin = countsPeople ? merge.CellMin : Threshold.RowsMin(merge.CellMin, rowsPerPerson);
-        if (cellMin > merge.CellMin)
-        {
-            _notes.Add($"the disclosure threshold is raised to {cellMin}, because people have several rows (data.csv.group) and "
-                + "a node of an earlier release cannot count them. Upgrade all nodes");
-        }
-
         if (SiteTable.SeriesWarning(_sites.Select(each => each.Table)) is { } series)
         {
             _notes.Add(series);
-        }
-
-        if (_plan.Forecasts && !ForecastsFromOrigin)
-        {
-            string[] older = new EditionAgreement(_plan, _sites).ListSitesWithout(Capability.OriginForecasts);
-            _notes.Add($"the forecast uses only rows that are a whole horizon old, because {SchemaMerge.Have(older)} a node "
-                + "of an earlier release. Upgrade all nodes for better forecasts with intervals");
         }
 
         string[] remarks = _onColumns.ListRemarks();
         _notes.AddRange([.. _onColumns.ListWarnings(), .. remarks]);
         var study = new Study(columns, names)
         {
-            CellMin = cellMin, RowsPerPerson = countsPeople ? rowsPerPerson : 0, AuthorsFit = authors,
+            CellMin = merge.CellMin, RowsPerPerson = rowsPerPerson > 1 ? rowsPerPerson : 0, AuthorsFit = authors,
             Notes = _notes.Count > 0 ? _notes : null, Regions = regions.Length > 0 ? regions : null,
             Label = _features is null ? null : _needs.Outcome, MissingWords = MissingUnion.ListForStudy(_sites, columns),
             Confirmations = confirmations,
             GroupName = _sites.Select(each => each.Table.GroupName).OfType<string>().FirstOrDefault(),
-            Edition = _edition, Remarks = remarks is [] ? null : remarks,
+            Remarks = remarks is [] ? null : remarks,
         };
-        return split.Apply(_plan, study);
+        return _choices.Apply(study);
     }
 
     private IEnumerable<string> Named => _needs.Columns.Concat(_needs.OptionalColumns);
-
-    private bool ForecastsFromOrigin => _edition.Has(Capability.OriginForecasts);
 
     /// <summary>A forecast is relative to its series' own level, so shops or meters of any size can share a run.</summary>
     private Finding[] FindOtherUnits(IEnumerable<string> columns) =>
@@ -159,7 +141,7 @@ internal sealed class StudyMerge
 
     private SiteColumn ForMerge(SiteColumn column)
     {
-        if (ForecastsFromOrigin && column.Calendar is not null && new CalendarMerge(Found(column.Name)).IsAgreed)
+        if (_plan.Forecasts && column.Calendar is not null && new CalendarMerge(Found(column.Name)).IsAgreed)
         {
             return new SiteColumn(column.Name, ColumnKind.Date);
         }
@@ -207,7 +189,7 @@ internal sealed class StudyMerge
         // Use the formula's spelling of the column name, so that term names match the formula.
         string name = Named.FirstOrDefault(named => DataRequest.Names([merged.Name], named)) ?? merged.Name;
         (string Site, SiteColumn Column)[] found = Found(name);
-        if (ForecastsFromOrigin && new CalendarMerge(found) is { IsAgreed: true } calendar)
+        if (_plan.Forecasts && new CalendarMerge(found) is { IsAgreed: true } calendar)
         {
             return calendar.Merge(name, _notes);
         }
@@ -250,8 +232,8 @@ internal sealed class StudyMerge
         string[] others = [.. found.Where(each => each.Column is { HasOffsets: null, IsEmpty: false }).Select(each => each.Site)];
         if (others is not [])
         {
-            _notes.Add($"column \"{name}\": times with an offset are read as UTC, because {SchemaMerge.Have(others)} a file, an "
-                + "SQL source or an earlier release. If the local hour matters, supply local times without offsets at all sites");
+            _notes.Add($"column \"{name}\": times with an offset are read as UTC, because {SchemaMerge.Have(others)} a file or "
+                + "an SQL source. If the local hour matters, supply local times without offsets at all sites");
         }
 
         return others is [];

@@ -19,9 +19,7 @@ internal sealed record JudgedModel(int Classes, int Outputs)
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool HasMetrics { get; init; }
 
-    /// <summary>
-    /// Whether the site's test rows reach its threshold. Null in a masked run, and from nodes of earlier releases.
-    /// </summary>
+    /// <summary>Whether the site's test rows reach its threshold. Null in a masked run.</summary>
     public bool? HasEnoughRows { get; init; }
 
     /// <summary>Whether the node can contribute <see cref="ScoreCounts.FourthPowers"/>.</summary>

@@ -28,9 +28,7 @@ internal static class ScoreCohort
         var reported = reports.Where(site => site.Report.Round == exported).ToDictionary();
         bool IsExact(ClientId site) => reported.GetValueOrDefault(site)?.Scores is { Detail: ScoreDetail.Exact };
 
-        // A node of an earlier release would add its small counts whatever its cell-min-scope is.
-        var scored = sites.Where(site => site.Value.HasScores && (site.Value.HasEnoughRows is not null || IsExact(site.Key)))
-            .ToDictionary();
+        var scored = sites.Where(site => site.Value.HasScores).ToDictionary();
         var large = scored.Where(site => site.Value.HasEnoughRows != false).ToDictionary();
         Dictionary<ClientId, JudgedModel> cohort = scored.Count - large.Count >= SecAggSetting.CohortMin ? scored : large;
         bool addsNothing = cohort.Keys.All(IsExact) || cohort.Count < reported.Values.Count(report => report.Scores is not null);

@@ -45,7 +45,7 @@ internal static class PrivateRuns
             return options.SourceFor(study, checkpoint);
         }
 
-        if (run is { Plan.HoldsOut: true, Pictures: null } && study.Edition.Recipe != PrivateRecipe.First)
+        if (run is { Plan.HoldsOut: true, Pictures: null } && study.Recipe != PrivateRecipe.First)
         {
             var split = RunSplit.ForPeople(options, study.Privacy!.HasGroups);
             study = study.AddFindings(split.FindSeenRows()) with { Split = split.Recorded };

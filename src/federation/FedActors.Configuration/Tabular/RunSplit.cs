@@ -25,7 +25,7 @@ internal sealed record RunSplit(SplitRecord Own, SplitRecord? Earlier)
     public static RunSplit ForStudy(StudyOptions run, Study study)
     {
         // The earlier split of studies depends on the chosen columns, so no settings describe it.
-        bool isRepeatable = study.Uses(Capability.SharedHoldOut) || run.Data.TimeColumn is not null;
+        bool isRepeatable = study.SharesHoldOut || run.Data.TimeColumn is not null;
         SplitRecord own = isRepeatable ? SplitRecord.Describe(run.Data, SplitKind.Shared, run.Seed) : SplitRecord.Unknown;
         return Compare(run, own, study.HasGroups);
     }

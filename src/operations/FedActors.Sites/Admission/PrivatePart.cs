@@ -19,7 +19,7 @@ internal sealed class PrivatePart(PrivateStudy study, PrivateTable table, Privat
     /// <summary>What the site sends instead of a description of its table.</summary>
     public SiteTable Statement => new("", [])
     {
-        GivesSums = false, Privacy = terms with { Recipe = study.Recipe }, Consent = Consent,
+        GivesSums = false, Privacy = terms, Consent = Consent,
         Confirmations = table.Confirmations, MissingWords = table.MissingWords,
     };
 
@@ -44,7 +44,7 @@ internal sealed class PrivatePart(PrivateStudy study, PrivateTable table, Privat
         IReadOnlyList<string>? core = null)
     {
         Study asked = core is null
-            ? study.For(sites, run.IsMasked, colluders ?? terms.Colluders).WithRecipe(recipe)
+            ? study.For(sites, run.IsMasked, colluders ?? terms.Colluders) with { Recipe = recipe }
             : AgreeOnCore(sites, core);
         bool trustsTooMuch = asked.Privacy!.Colluders < study.For(sites, run.IsMasked, terms.Colluders).Privacy!.Colluders;
         if (trustsTooMuch || (statesGroups && run.Unit == ProtectedUnit.Row))
@@ -85,5 +85,5 @@ internal sealed class PrivatePart(PrivateStudy study, PrivateTable table, Privat
     }
 
     private Study AgreeOnCore(IReadOnlyList<string> sites, IReadOnlyList<string> core) =>
-        study.For(sites, run.IsMasked, PersonPrivacy.AllSites).WithRecipe(PrivateRecipe.Elastic) with { Core = core };
+        study.For(sites, run.IsMasked, PersonPrivacy.AllSites) with { Recipe = PrivateRecipe.Elastic, Core = core };
 }

@@ -35,9 +35,7 @@ internal sealed class ModelLog(SiteContext site, ILogger log)
     public void ReportRefusal(ModelFolder folder, Problem refusal)
     {
         bool isFinal = refusal.Reason is Reasons.NotInCohort or Reasons.UnknownRun or Reasons.ModelNotKept or Reasons.UnknownBlob;
-        string problem = refusal.Reason == Reasons.NotFound
-            ? "The seed nodes run an earlier release, which sends sites no final model. Ask the operator for the file."
-            : $"This site gets no model. {refusal.Detail}";
+        string problem = $"This site gets no model. {refusal.Detail}";
         ModelStage stage = isFinal ? ModelStage.Refused : ModelStage.Awaited;
         ReportProblem(folder with { Record = folder.Record with { Stage = stage } }, LogLevel.Information, problem);
     }

@@ -140,7 +140,7 @@ internal sealed class StudyGuard(SiteRun part, CohortGuard cohort, SiteLedgers l
     /// <summary>Settles the sides of the rows, and records those that the run may learn from.</summary>
     private StudyTable SettleSides(Study study, StudyTable table)
     {
-        bool usesSides = study.Uses(Capability.SharedHoldOut) || part.Description!.Study!.ScoresModel;
+        bool usesSides = study.SharesHoldOut || part.Description!.Study!.ScoresModel;
         var models = new ModelFolders(DataSetFolder.At(part.Options.State).Node);
         var unseen = new UnseenRows(part.Description!.Study!.ScoredRuns, _known.Rows, models);
         if (!usesSides || table.Sides is not { } drawn)

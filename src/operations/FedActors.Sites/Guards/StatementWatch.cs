@@ -5,7 +5,7 @@ internal sealed class StatementWatch(SiteServices node)
 {
     private readonly OwnStatement _own = new(node.Options.State, node.Site.Approvals);
 
-    // Another leader may have a restored store, or another release.
+    // Another leader may have a restored store.
     private (string Text, (int, Uri?) Seeds)? _sent;
     private string? _trouble;
 
@@ -17,7 +17,8 @@ internal sealed class StatementWatch(SiteServices node)
             if (_own.Sign(node.Kit.Certificate, ownSums, node.Site.Time.GetUtcNow()) is { } signed
                 && _sent != (signed.Text, node.Exit.SeedsSeen))
             {
-                await SendAsync(signed, closing);
+                await node.Exit.SendStatementAsync(signed, closing);
+                _sent = (signed.Text, node.Exit.SeedsSeen);
             }
         }
         catch (Exception error) when (error is NoSeedException or OperationCanceledException)
@@ -30,20 +31,5 @@ internal sealed class StatementWatch(SiteServices node)
                 $"the site's decisions on changes of sites could not be sent, and the node will try again: {error.Message}");
             _trouble = error.Message;
         }
-    }
-
-    private async Task SendAsync(SignedStatement signed, CancellationToken closing)
-    {
-        try
-        {
-            await node.Exit.SendStatementAsync(signed, closing);
-        }
-        catch (Exception error) when (Reply.Classify(error) is ReplyKind.MissingRoute)
-        {
-            node.Log.Event(LogLevel.Information, "sites-changed",
-                "the seed nodes run an earlier release, so the other sites cannot learn this site's consent");
-        }
-
-        _sent = (signed.Text, node.Exit.SeedsSeen);
     }
 }

@@ -67,7 +67,6 @@ internal sealed class PrivateLedger(string state, ExampleLedger all, DataSetRule
         {
             HasGroups = run.Unit != ProtectedUnit.Row
                 && Paid.TrueForAll(each => each.Subject != run.Subject || each.Unit == run.Unit),
-            RecordsUnits = true,
         };
     }
 

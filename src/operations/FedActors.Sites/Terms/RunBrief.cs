@@ -130,7 +130,7 @@ internal sealed record RunBrief(string Run, RunStage Stage)
     public static RunBrief ForStudy(string run, Study study) => new(run, RunStage.Compute)
     {
         Sites = study.Sites, IsMasked = study.IsMasked, Colluders = study.Privacy?.Colluders,
-        HasGroups = study.Privacy?.HasGroups, Recipe = study.Edition.Recipe, Core = study.Core,
+        HasGroups = study.Privacy?.HasGroups, Recipe = study.Recipe, Core = study.Core,
     };
 }
 

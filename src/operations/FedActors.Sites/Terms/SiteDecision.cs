@@ -14,10 +14,10 @@ internal sealed record SiteDecision
     /// </summary>
     public string? Flaw { get; init; }
 
-    /// <summary>Why the site declines; null in other messages, and from nodes of earlier releases.</summary>
+    /// <summary>Why the site declines; null in other messages.</summary>
     public DeclineCause? Cause { get; init; }
 
-    /// <summary>Why the node has failed; null if it has not, and from nodes of earlier releases.</summary>
+    /// <summary>Why the node has failed; null if it has not.</summary>
     public NodeFailure? Failure { get; init; }
 
     /// <summary>

@@ -7,7 +7,7 @@ namespace FedActors.Analyses.Fitters.Contests.Costs;
 
 /// <summary>
 /// What a contest of some size spends on: its folds, words, knots, bins and candidates. The seed node and all sites derive the
-/// same plan, so a change here needs a <see cref="Capability"/>. <see cref="CostEstimate"/> says what the plan will cost.
+/// same plan, so a change here needs a new protocol version. <see cref="CostEstimate"/> says what the plan will cost.
 /// </summary>
 internal sealed record CostPlan(ContestSize Size)
 {
@@ -35,15 +35,15 @@ internal sealed record CostPlan(ContestSize Size)
 
     private const double ToleranceMin = 0.001, ToleranceMax = 0.01;
 
-    /// <summary>Whether the contest has <see cref="Capability.CheapContest"/>.</summary>
+    /// <inheritdoc cref="Study.IsCheapContest"/>
     public bool IsCheap { get; init; }
 
-    /// <summary>Whether the contest has <see cref="Capability.ShortTables"/>.</summary>
-    public bool KnowsShortTables { get; init; }
+    /// <inheritdoc cref="Study.AllowsShortTables"/>
+    public bool AllowsShortTables { get; init; }
 
     /// <summary>Whether the rows are too few to choose among the features with fine bins and deep trees.</summary>
     public bool IsShort =>
-        KnowsShortTables && HasSlimTrees && CanBeShort(Size.Features) && Size.Rows < (long)RowsPerFeatureMin * Size.Features;
+        AllowsShortTables && HasSlimTrees && CanBeShort(Size.Features) && Size.Rows < (long)RowsPerFeatureMin * Size.Features;
 
     /// <summary>Whether there are too many features for trees. Splines alone would not be worth their quantiles.</summary>
     public bool IsWide => Size.Features > TreeOptions.FeaturesMax;

@@ -9,7 +9,7 @@ namespace FedActors.Analyses.Fitters.Contests.Legacy;
 
 /// <summary>
 /// A <see cref="ContestState"/> as release 0.6.0 stores it: one object with the properties of all stages. States are also
-/// written in this form, so that a seed node of either release can take over such a run.
+/// written in this form, so that one reader serves all stored checkpoints.
 /// </summary>
 internal sealed record FlatCheckpoint(
     ContestStage Stage = default, int Step = 0, SiteSurvey? Survey = null, string? Plan = null, LabelCensus? Labels = null,

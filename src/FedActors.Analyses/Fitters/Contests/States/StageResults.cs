@@ -106,9 +106,7 @@ internal sealed record TreeEntry(bool IsStacked, FoldTrial[] Trials, int Count)
     /// <summary>Null while the trees grow.</summary>
     public GrowthEnd? End { get; init; }
 
-    /// <summary>
-    /// The trees for all training rows, if they grow beside the folds' trees; null if they are grown afterwards.
-    /// </summary>
+    /// <summary>The trees for all training rows, beside the folds' trees; null without folds, and from release 0.6.0.</summary>
     public FoldTrial? Final { get; init; }
 
     /// <summary>The number of iterations for all training rows. A fifth more rows support a few more trees.</summary>
