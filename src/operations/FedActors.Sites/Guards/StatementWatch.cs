@@ -5,7 +5,7 @@ internal sealed class StatementWatch(SiteServices node)
 {
     private readonly OwnStatement _own = new(node.Options.State, node.Site.Approvals);
 
-    // Another leader may have a restored store, or another release.
+    // Another leader may have a restored store.
     private (string Text, (int, Uri?) Seeds)? _sent;
     private string? _trouble;
 
