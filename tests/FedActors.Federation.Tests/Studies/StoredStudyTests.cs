@@ -1,14 +1,17 @@
 using System.Text.Json;
 using System.Text.Json.Nodes;
+using Contracts;
 using FedActors.Analyses.Methods;
 using FedActors.Analyses.Primitive;
 using FedActors.Analyses.Results;
+using FedActors.Analyses.SavedModels.Inference;
 using FedActors.Analyses.Studies;
 using FedActors.Analyses.StudyResults;
 using FedActors.Computations.Agreement;
 using FedActors.Core;
 using FedActors.Core.Findings;
 using FedActors.Federation.Tests.Contests;
+using FedActors.Learning.Predictions;
 
 namespace FedActors.Federation.Tests.Studies;
 
@@ -105,6 +108,22 @@ public sealed class StoredStudyTests
             "trees", "trees", new Dictionary<string, IReadOnlyList<string>> { ["automatic"] = ["true"] })]);
 
         Assert.Equal(continues, Record.Exception(() => RetiredAlgorithms.RequireNone(plan, Read($"{Start}{fields}}}"))) is null);
+    }
+
+    [Fact]
+    public void A_forecast_from_rows_that_are_a_horizon_old_predicts_what_its_release_predicted()
+    {
+        using var directory = new TemporaryDirectory();
+        IEnumerable<string> rows = Enumerable.Range(0, 60)
+            .Select(day => $"{new DateOnly(2025, 1, 1).AddDays(day):yyyy-MM-dd},{80 + (10 * (day % 7)) + (day % 5)}");
+        File.WriteAllLines(directory["days.csv"], rows.Prepend("day,sales"));
+        byte[] file = File.ReadAllBytes(Path.Combine(AppContext.BaseDirectory, "Releases", "forecast-0.6.0.safetensors"));
+
+        using Scoring scoring = Scoring.Open(SavedModel.FromBytes(file, "model"), new PredictionRequest(directory["days.csv"]));
+
+        Assert.Equal(
+            [73.68586f, 66.048996f, 87.693985f, 118.3743f, 152.41748f, 150.55849f, 112.543976f],
+            scoring.Predictor.Run().TakeLast(7).Select(row => (float)row.Scores[0]));
     }
 
     private static Study Read(string json) => JsonSerializer.Deserialize(json, ResultJson.Default.Study)!;
