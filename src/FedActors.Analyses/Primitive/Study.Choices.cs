@@ -33,7 +33,7 @@ public sealed partial record Study
     /// <summary>Whether a contest packs its quantile counts, merges bins by depth, and shares many classes' splits.</summary>
     internal bool IsCheapContest { get; init; }
 
-    /// <summary>Whether a contest on few rows for its columns has smaller trees, coarser quantiles and packed gradients.</summary>
+    /// <summary>Whether few rows for the columns give a contest smaller trees, coarser quantiles and packed gradients.</summary>
     internal bool AllowsShortTables { get; init; }
 
     /// <summary>Whether a model that is tested on the latest rows is fitted again with them.</summary>

@@ -3,7 +3,7 @@ namespace FedActors.Analyses.Studies;
 /// <summary>Recognises a stored study that began with an algorithm that FedActors no longer has.</summary>
 internal static class RetiredAlgorithms
 {
-    /// <exception cref="MalformedInputException">The study cannot continue. Its checkpoint still gives a partial result.</exception>
+    /// <exception cref="MalformedInputException">The study cannot continue. Its checkpoint gives a partial result.</exception>
     public static void RequireNone(StudyPlan plan, Study study)
     {
         if (Find(plan, study) is { } algorithm)
