@@ -1,5 +1,4 @@
 using FedActors.Core.Identity;
-using FedActors.Core.Protocol;
 using FedActors.Core.Rounds;
 using FedActors.Core.Strategies;
 using FedActors.Core.Vectors;
