@@ -109,8 +109,7 @@ internal static class CsvSettings
             "The number of non-empty rows at the end that are not data. null skips only rows that are provably totals "
             + "or remarks.")
         .Set("encoding", TextOrNull, o => o.Encoding,
-            "The text encoding, such as windows-1250. null detects UTF-8, UTF-16, GB18030, Big5, Shift JIS, EUC-KR and "
-            + "windows-1251, and otherwise assumes windows-1252.")
+            "The text encoding, such as windows-1252; null is UTF-8. A byte order mark overrides it.")
         .Set("sheet", TextOrNull, o => o.Sheet, "The worksheet to read; null selects the first sheet that has the label column.")
             .In(When("a workbook", o => !HasEnding(o, ".csv", ".tsv", ".txt", ".csv.gz", ".parquet")));
 
