@@ -137,6 +137,7 @@ class JobLogicTests(InFolder):
     def test_a_job_that_only_averages_has_no_difference(self) -> None:
         for job in (
             RECIPE + "FedAvgRecipe(name='a', min_clients=n, num_rounds=2, model=Net(), train_script='client.py', stop_cond=None)",
+            RECIPE + "FedAvgRecipe(execution_lifetime=args.lifetime, keep_model_history=True, evaluate_final_model=True)",
             CHOICE % ("default='avg'", "args.kind == 'avg'"),
             CHOICE % ("action='store_true'", "not args.kind"),
             CHOICE % ("default='avg'", "kind in ('avg', 'mean')"),

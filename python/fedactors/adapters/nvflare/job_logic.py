@@ -25,6 +25,7 @@ _NEUTRAL = re.compile(
     r"|launch_\w+|per_site_config|key_metric(_mode)?|\w+_(id|kind|format|timeout|filename|path|dir|persistor|locator|task_name)"
     r"|task_name|params_transfer_type|\w*(memory|cache|offload|_every_n_|_period|fed_event|analytics)\w*|meta_props"
     r"|wait_time_after_min_received|allow_empty_global_weights|ignore_result_error|encrypt_layers|\w+_selector|\w+_generator"
+    r"|execution_lifetime|fail_fast|enable_disk_aggregation|\w*model_history\w*|\w+_writer|auto_validate|evaluate_final_model"
 )
 # What the averaging components do if an argument is left out.
 _DEFAULTS = {"start_round": 0, "weigh_by_local_iter": True}
